@@ -270,6 +270,8 @@ features! {
     EndedEvents = 10,
     /// Every seller of an order is notified of its dispute.
     DisputeNews = 10,
+    /// An expired order with another address still counts against the limit of the guest who has placed it.
+    LateLimits = 10,
 }
 
 impl Feature {

@@ -158,6 +158,8 @@ tagged_fields! {
         10 => required_questions: std::collections::BTreeMap<String, u128>, since Feature::Questions.since();
         /// One for each line. Present if a line has a discount.
         13 => discounts: Vec<Option<LineDiscount>>, since Feature::Discounts.since();
+        /// The guest who has placed it, if it got another address and then expired.
+        14 => placed_by: UserId, since Feature::LateLimits.since();
     }
 }
 
@@ -181,6 +183,11 @@ impl Order {
 
     pub fn is_imported(&self) -> bool {
         self.tagged.imported.is_some()
+    }
+
+    /// Returns the user against whose limit the tickets of an expired order count, if it is sold after all.
+    pub fn late_buyer(&self) -> UserId {
+        self.tagged.placed_by.unwrap_or(self.user)
     }
 
     /// Returns all payments that were begun for the order, the oldest first.

@@ -4,7 +4,7 @@
 //! - If the order has expired, it is reinstated at the locked price. For this, every ticket must still be free, on sale
 //!   and at that price, and buyer and seller must be in good standing. An organised show's capacity, waiting list and
 //!   limit for each buyer apply, and so does the limit of a named price or of a code. Since version 10, no event may
-//!   be over.
+//!   be over, and the limit is that of the guest who has placed the order, even if it has another address.
 //! - Neither happens if the show, date or seat of a ticket has changed since the payment began.
 //! - Otherwise another buyer was faster, or something has changed, and a void is requested.
 //! - The result of an older grant of the lock is rejected, and a void is requested. This is the only refusal that writes
@@ -14,13 +14,13 @@
 //!
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "lock runs out while
 //! the bank is slow and the seat is sold to another", "late authorisation is voided", "a late payment follows a moved
-//! seat", "late money buys nothing after the event".
+//! seat", "late money buys nothing after the event", "a late payment counts against the first guest".
 
 use crate::entities::{CancelReason, Fence, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket};
 use crate::entry::orders::locks::count_by_show;
 use crate::entry::{Caller, Decided, Entry, settle, unchanged};
 use crate::event::EventType;
-use crate::id::{PaymentId, UserId};
+use crate::id::PaymentId;
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::show_times::USUAL_LENGTH_MS;
@@ -103,7 +103,7 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
         }
         tickets.push(ticket);
     }
-    Ok(entry.limits_allow(order, &tickets)? && shows_allow(entry, order.user, &tickets)?)
+    Ok(entry.limits_allow(order, &tickets)? && shows_allow(entry, order, &tickets)?)
 }
 
 /// Returns whether a ticket's event has ended, and its sale too.
@@ -125,7 +125,7 @@ fn has_price<S: Write>(entry: &mut Entry<S>, ticket: &Ticket, price_minor: u64) 
 }
 
 /// Returns whether the capacities, waiting lists and limits of organised shows allow the sale of these free tickets.
-fn shows_allow<S: Write>(entry: &mut Entry<S>, buyer: UserId, tickets: &[Ticket]) -> Result<bool, StoreError> {
+fn shows_allow<S: Write>(entry: &mut Entry<S>, order: &Order, tickets: &[Ticket]) -> Result<bool, StoreError> {
     let categories: Vec<_> = tickets.iter().filter_map(|ticket| Some(ticket.stock_allocation()?.category)).collect();
     for id in &categories {
         let category = entry.category_required(*id)?;
@@ -135,7 +135,7 @@ fn shows_allow<S: Write>(entry: &mut Entry<S>, buyer: UserId, tickets: &[Ticket]
         }
     }
     for (show, quantity) in count_by_show(tickets.iter()) {
-        if settle(entry.check_buyer(show, buyer, quantity))?.is_err() {
+        if settle(entry.check_buyer_counted_as(show, order.user, order.late_buyer(), quantity))?.is_err() {
             return Ok(false);
         }
     }

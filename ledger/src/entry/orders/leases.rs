@@ -48,8 +48,11 @@ impl<S: Write> Entry<'_, S> {
     /// Ends a live lock without a sale: the order is cancelled, and its tickets are free again.
     pub fn cancel_order(&mut self, id: OrderId, order: &mut Order, reason: CancelReason) -> Result<(), StoreError> {
         assert!(order.status.holds_tickets(), "only a live order is cancelled");
+        let is_remembered = reason == CancelReason::Expired && self.has(Feature::LateLimits);
+        let placed_by = if is_remembered { self.first_guest(id, order)? } else { None };
         self.update_order(id, order, EventType::OrderCancelled, |order| {
             order.status = OrderStatus::Cancelled(reason);
+            order.tagged.placed_by = placed_by;
         })?;
         if reason == CancelReason::Expired {
             self.emit_expiration(id, order)?;
@@ -65,6 +68,15 @@ impl<S: Write> Entry<'_, S> {
             self.free_ticket(line.ticket, &mut ticket, Some(id))?;
         }
         Ok(())
+    }
+
+    /// Returns the guest who has placed a live order, if it has got another address since. Only its tickets name them.
+    fn first_guest(&self, id: OrderId, order: &Order) -> Result<Option<UserId>, StoreError> {
+        // The guest of another address is younger than the order, so other orders need no read.
+        if order.user.0 < id.0 {
+            return Ok(None);
+        }
+        Ok(self.tickets_of(order)?.iter().find_map(|ticket| ticket.allocation?.buyer))
     }
 
     /// Ends a live lock with a sale, or sells the tickets of an expired order while they are still free.
@@ -95,7 +107,7 @@ impl<S: Write> Entry<'_, S> {
                 ticket.price_id = order.price_ids.get(at).copied().flatten();
                 ticket.tagged.discount = order.discount_at(at).map(|discount| discount.code);
                 // An order that has got another address keeps counting against the limit of the guest who placed it.
-                let buyer = ticket.allocation.and_then(|it| it.buyer).filter(|_| live).unwrap_or(order.user);
+                let buyer = ticket.allocation.and_then(|it| it.buyer).filter(|_| live).unwrap_or(order.late_buyer());
                 ticket.allocate(Some(buyer), &line.title, line.price_minor);
             })?;
             self.close_line_if_gone(line.ticket, &mut ticket)?;

@@ -74,13 +74,24 @@ impl<S: Write> Entry<'_, S> {
 
     /// Checks that an organised show allows the user `quantity` more tickets.
     pub fn check_buyer(&mut self, id: ShowId, user: UserId, quantity: u32) -> Result<(), Stop> {
+        self.check_buyer_counted_as(id, user, user, quantity)
+    }
+
+    /// Like [`Entry::check_buyer`], for tickets that count against the limit of `counted`.
+    pub fn check_buyer_counted_as(
+        &mut self,
+        id: ShowId,
+        user: UserId,
+        counted: UserId,
+        quantity: u32,
+    ) -> Result<(), Stop> {
         let show = self.show_required(id)?;
         let (max, verified_only) = (show.tickets_per_buyer_max(), show.details.verified_only);
         let account = self.user_required(user)?;
         if verified_only && (account.guest.is_some() || !account.verified) {
             return Err(Refusal::VerifiedAccountRequired.into());
         }
-        let mut held = self.cached.buyers.get(self.state, keys::pair(id.0, user.0))?.copied().unwrap_or(0);
+        let mut held = self.cached.buyers.get(self.state, keys::pair(id.0, counted.0))?.copied().unwrap_or(0);
         if at_work(Bug::LimitIgnoresLocks) {
             held = held.saturating_sub(account.locks_live);
         }

@@ -15,6 +15,7 @@ use holdfast_ledger::validity::Code;
 use holdfast_ledger::version::{Feature, Version};
 
 use super::erasure::PersonalData;
+use super::frozen;
 use super::tally::Tally;
 use super::world::{Key, World};
 
@@ -38,6 +39,8 @@ const EXPIRED: OrderStatus = OrderStatus::Cancelled(CancelReason::Expired);
 pub struct History {
     /// Whether tickets were created before a seat could have only one.
     may_have_duplicates: bool,
+    /// The cluster's version after the last entry.
+    version: Version,
     /// Each order as it was after the last entry, with the user who has placed it.
     orders: BTreeMap<OrderId, (UserId, Order)>,
     /// Each show's limit for a buyer, after the last entry.
@@ -66,6 +69,7 @@ impl History {
         self.check_takings(world)?;
         self.check_imports(world, tally)?;
         self.check_customers(world)?;
+        self.version = world.state.meta().version;
         check_capacities(world)
     }
 
@@ -75,7 +79,10 @@ impl History {
         let mut locking = BTreeSet::new();
         for (key, order) in world.rows::<Order>(Table::Orders) {
             let id = OrderId(key.last());
-            let (buyer, before) = self.orders.remove(&id).map_or((order.user, None), |(by, it)| (by, Some(it)));
+            let (mut buyer, before) = self.orders.remove(&id).map_or((order.user, None), |(by, it)| (by, Some(it)));
+            if before.as_ref().is_some_and(|it| frozen::may_forget_buyer(world, self.version, it)) {
+                buyer = frozen::counted_buyer(world, &order);
+            }
             if has_tickets(&order) && !before.as_ref().is_some_and(has_tickets) && is_buyers_own(&order) {
                 locking.extend(order.shows.iter().map(|show| (buyer, *show)));
             }

@@ -1,10 +1,11 @@
 //! Faults of released versions, whose rules cannot change. The scan is right to report them, so a walk avoids them until
-//! its cluster has the repair.
+//! its cluster has the repair. Where time or the provider causes one, the checks allow for it below that version.
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{OrderRefund, RefundReason, Ticket};
+use holdfast_ledger::entities::{Order, OrderRefund, RefundReason, Ticket};
+use holdfast_ledger::id::UserId;
 use holdfast_ledger::storage::tables::Table;
-use holdfast_ledger::version::Feature;
+use holdfast_ledger::version::{Feature, Version};
 
 use super::tally::ids_in;
 use super::world::World;
@@ -40,4 +41,16 @@ pub fn is_frozen_fault(world: &World, command: &Command) -> bool {
 fn is_deleted(world: &World, ticket: &Ticket) -> bool {
     let show = ticket.show.and_then(|show| world.show_of(show));
     show.zip(ticket.allocation).is_some_and(|(show, allocation)| !show.has_category(allocation.category))
+}
+
+/// Returns whether the last entry, which began at `version`, may have expired this order without noting who placed it.
+pub fn may_forget_buyer(world: &World, version: Version, before: &Order) -> bool {
+    !Feature::LateLimits.enabled(version) && before.status.holds_tickets() && before.deadline_ms <= world.now_ms()
+}
+
+/// Returns the user against whose limit the ledger counts an order.
+pub fn counted_buyer(world: &World, order: &Order) -> UserId {
+    let has_tickets = order.status.holds_tickets() || order.is_sold();
+    let named = order.kept_lines().find_map(|line| world.ticket_of(line.ticket).allocation?.buyer);
+    named.filter(|_| has_tickets).unwrap_or(order.late_buyer())
 }
