@@ -272,6 +272,8 @@ features! {
     DisputeNews = 10,
     /// An expired order with another address still counts against the limit of the guest who has placed it.
     LateLimits = 10,
+    /// If a recovered refund of a ticket leaves a part of its price, an operator decides about that part.
+    RecoveredRemainders = 10,
 }
 
 impl Feature {

@@ -14,6 +14,8 @@ use crate::version::Feature;
 pub const WON_AFTER_ALL: &str = "dispute_won";
 /// The failure of a claim that a version below 8 has booked, and that the provider has not paid.
 pub const NEVER_PAID: &str = "never_paid";
+/// The failure of a claim that stands for refunds which a restore has lost, and of which the provider has no trace.
+pub const LOST_IN_RESTORE: &str = "lost_in_restore";
 /// The provider's code for a refund that its balance does not cover. Only a card's refund waits there instead
 /// (<https://docs.stripe.com/refunds>).
 pub const BALANCE_INSUFFICIENT: &str = "balance_insufficient";
@@ -21,7 +23,7 @@ pub const BALANCE_INSUFFICIENT: &str = "balance_insufficient";
 /// Returns whether a claim with this failure awaits an operator's decision. No refund was attempted, and none is
 /// promised to the payer.
 pub fn awaits_decision(failure: &str) -> bool {
-    [WON_AFTER_ALL, NEVER_PAID].contains(&failure)
+    [WON_AFTER_ALL, NEVER_PAID, LOST_IN_RESTORE].contains(&failure)
 }
 
 tagged_fields! {

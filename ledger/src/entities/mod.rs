@@ -83,8 +83,8 @@ pub use discount::{CodeId, Discount, DiscountCode, LineDiscount, Reduction};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use import_key::{ImportFile, ImportKey};
 pub use journal::{
-    BALANCE_INSUFFICIENT, ChargeFields, Journal, JournalFields, LateMoney, Movement, MovementKind, NEVER_PAID,
-    ProviderRequest, Repayment, RepaymentState, WON_AFTER_ALL, awaits_decision,
+    BALANCE_INSUFFICIENT, ChargeFields, Journal, JournalFields, LOST_IN_RESTORE, LateMoney, Movement, MovementKind,
+    NEVER_PAID, ProviderRequest, Repayment, RepaymentState, WON_AFTER_ALL, awaits_decision,
 };
 pub use keys::{
     ApiKey, ApiKeyFields, ApiVersion, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey,

@@ -6,7 +6,7 @@ use axum::response::Response;
 use holdfast_api::for_pages::PRICE_FAULTS;
 use holdfast_api::model::payments::OpenPaymentView;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
-use holdfast_ledger::entities::{NEVER_PAID, WON_AFTER_ALL};
+use holdfast_ledger::entities::{LOST_IN_RESTORE, NEVER_PAID, WON_AFTER_ALL};
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
@@ -215,6 +215,9 @@ fn failure_advice(payment: &Payment) -> (&'static str, &'static str) {
         NEVER_PAID => {
             "It was booked as returned, but the payment provider has not paid it. At the order, pay it or keep it."
         }
+        LOST_IN_RESTORE => {
+            "The payment provider has not paid it. If you had paid it in another way or withdrawn it, record that again at the order. Otherwise refund again."
+        }
         "insufficient_funds" => "Add money to your balance at Stripe, and then refund again.",
         _ if payment.dispute == Some(DisputeStatus::Lost) => {
             "The chargeback has not covered it, and the card takes no more refunds. At the order, record a payment in another way, or keep it."
@@ -226,10 +229,12 @@ fn failure_advice(payment: &Payment) -> (&'static str, &'static str) {
             "Refund again. If that fails too, the card may be closed: pay the buyer back in another way, and record that at the order."
         }
     };
-    (
-        if failure == WON_AFTER_ALL { "A lost dispute was won after all" } else { "A refund did not reach the buyer" },
-        advice,
-    )
+    let heading = match failure {
+        WON_AFTER_ALL => "A lost dispute was won after all",
+        LOST_IN_RESTORE => "A restore has lost a refund",
+        _ => "A refund did not reach the buyer",
+    };
+    (heading, advice)
 }
 
 #[derive(Template)]

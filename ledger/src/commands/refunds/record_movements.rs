@@ -6,7 +6,7 @@
 //!   read it, and so is the report that opens the journal.
 //! - A refund that a restore has lost gets its claim back: see `entry/refunds/recovered.rs`.
 //!
-//! Story: "a buyer gets a refund and a chargeback".
+//! Stories: "a buyer gets a refund and a chargeback", "a recovered refund reveals a lost one".
 
 use crate::command::ChargeReport;
 use crate::entities::{Dispute, OrderRefund, OrderStatus, ProviderRequest, RefundReason};
@@ -67,6 +67,9 @@ pub(crate) fn run<S: Write>(
     let was_rejected = report.refunds.iter().all(|it| it.failure().is_none()) && refunding.book.left_total() > 0;
     if let Some(failure) = refunding.failure_without_amount.take().filter(|_| was_rejected) {
         refunding.book.add_whole(mint).fail(&failure);
+    }
+    if entry.has(Feature::RecoveredRemainders) {
+        entry.reserve_remainders(&mut refunding.book, known);
     }
     if payment == stored && !refunding.has_changed() {
         return unchanged();

@@ -4,15 +4,17 @@
 //! |---|---|---|
 //! | a resale | another buyer has paid for the seat | takes the reseller's ticket back, whatever the price was |
 //! | a cancellation | the show was cancelled | suspends its sale, until an operator cancels it again |
+//! | a ticket, but not all that is left of its price | another refund had the rest | since version 10, reserves the rest for an operator's decision |
 //!
 //! The restore may also have lost an exchange. So since version 9, a refund can name the show that was cancelled.
 
 use super::owed_refunds::Refunding;
-use crate::entities::{Holding, Offer, Order, OrderStatus, RefundReason, ShowStatus, Ticket};
+use crate::entities::{Holding, LOST_IN_RESTORE, Offer, Order, OrderStatus, RefundReason, ShowStatus, Ticket};
 use crate::entry::{Entry, Stop};
 use crate::event::EventType;
 use crate::id::{RefundId, ShowId, TicketId};
 use crate::outcome::{Closed, Refusal};
+use crate::refund_book::RefundBook;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -40,6 +42,20 @@ impl<S: Write> Entry<'_, S> {
             }
         }
         Ok(())
+    }
+
+    /// Reserves what the recovered claims after the first `known` have left of their tickets' prices. The book has all
+    /// of the provider's report.
+    ///
+    /// The refund of a ticket takes all that no other refund has, so the rest belonged to one that the provider does not
+    /// list. That may have been unsent, rejected, withdrawn or paid in another way, so the ledger must not pay it.
+    pub fn reserve_remainders(&mut self, book: &mut RefundBook, known: usize) {
+        let recovered = || book.refunds[known..].iter().filter(|(_, it)| it.reason.takes_tickets_back());
+        let lines = book.lines.iter().filter(|line| recovered().any(|(_, it)| it.amount_of(line.ticket).is_some()));
+        let amounts: Vec<_> = lines.map(|line| (line.ticket, book.left(line))).filter(|(_, left)| *left > 0).collect();
+        if !amounts.is_empty() {
+            book.add(RefundId(self.mint()), RefundReason::Amount, &amounts).fail(LOST_IN_RESTORE);
+        }
     }
 
     /// Returns whether a buyer has paid for the ticket's listing. Rejects the command while their charge may still

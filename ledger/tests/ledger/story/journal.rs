@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `payments: movements p1 "re_1 500 done" [chargeback=500] [disputes=unread] [version=N]` | what the provider lists for a payment |
 //! | `payments: movements p1 "re_1 500 done" cancelled=s1` | a lost refund of one ticket, which names its cancelled show |
+//! | `payments: movements p1 "re_1 500 done" lost=t2` | an operator's lost refund of that ticket |
 //! | `payments: movements p1 rejected=f1 [attempt=N] [failure=…]` | the provider rejects a request, by default for lack of balance |
 //! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000] [rejected=CODE] [attempt=N]` | the same for a lost charge |
 //! | `payments: in_transit pi_1 [o1]` | a bank is processing a lost charge of 20.00; without the order, it has decided |
@@ -32,18 +33,21 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let current = query::payment(story.state(), payment)?.map_or(0, |payment| payment.version);
             let version = number(arguments, "version")?.unwrap_or(current);
             let cancelled = arguments.take_key("cancelled").map(|name| story.names.id(name)).transpose()?;
+            let lost = arguments.take_key("lost").map(|name| story.names.id(name)).transpose()?;
             let rejected = arguments.take_key("rejected").map(|name| story.names.id(name)).transpose()?;
             let attempt = number(arguments, "attempt")?.unwrap_or(0) as u32;
             let failure = arguments.take_key("failure").unwrap_or("balance_insufficient");
             let mut report = report(arguments)?;
-            if let (Some(show), Some(refund)) = (cancelled, report.refunds.first_mut()) {
-                let claim = RefundId(Id::mint(0, 1_000, 0));
+            if let Some(refund) = report.refunds.first_mut().filter(|_| cancelled.or(lost).is_some()) {
                 let order = query::payment(story.state(), payment)?.ok_or("no such payment")?.order;
-                let mut amounts = vec![None; query::order(story.state(), order)?.ok_or("no such order")?.lines.len()];
-                amounts[0] = Some(refund.amount_minor);
-                let request = ProviderRequest { claim, attempt: 0, amounts };
-                refund.request = Some((request, RefundReason::Cancellation));
-                report.tagged.cancelled = Some(vec![(claim, ShowId(show))]);
+                let lines = query::order(story.state(), order)?.ok_or("no such order")?.lines;
+                let ticket = lost.unwrap_or(lines[0].ticket.0);
+                let claim = RefundId(Id::mint(0, 1_000, 0));
+                let amounts = lines.iter().map(|line| (line.ticket.0 == ticket).then_some(refund.amount_minor));
+                let request = ProviderRequest { claim, attempt: 0, amounts: amounts.collect() };
+                let reason = if cancelled.is_some() { RefundReason::Cancellation } else { RefundReason::Operator };
+                refund.request = Some((request, reason));
+                report.tagged.cancelled = cancelled.map(|show| vec![(claim, ShowId(show))]);
             }
             if let Some(claim) = rejected {
                 report.rejected = Some(Rejection { claim: RefundId(claim), attempt, failure: Some(failure.into()) });

@@ -52,6 +52,7 @@ pub struct History {
     /// The customer of each order and seller, once a receipt has one.
     customers: BTreeMap<Vec<u8>, String>,
     pub personal: PersonalData,
+    pub remainders: frozen::Remainders,
 }
 
 impl History {
@@ -64,6 +65,7 @@ impl History {
         let duplicates = query::duplicate_seats(&world.state, None, 1).unwrap().rows;
         ensure!(self.may_have_duplicates || duplicates.is_empty(), "a seat has two tickets: {duplicates:?}");
         self.personal.learn(world);
+        self.remainders.learn(world, self.version);
         self.check_orders(world, tally)?;
         self.check_codes(world)?;
         self.check_takings(world)?;

@@ -12,6 +12,7 @@ use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::{Feature, Versions};
 
 use super::checks::{Checked, check_raise, ensure};
+use super::frozen::Remainders;
 use super::provider::{self, PAYMENTS};
 use super::steps::none;
 use super::walk::Walk;
@@ -38,7 +39,7 @@ impl Walk<'_> {
         let cancel = |show| (Actor::System, Command::CancelShow { show, message: String::new() });
         self.send_all(published.map(|(key, _)| cancel(ShowId(key.last()))).collect())?;
         self.settle()?;
-        check_cancelled(&self.world)?;
+        check_cancelled(&self.world, &self.history.remainders)?;
 
         let users = self.world.rows::<User>(Table::Users).into_iter().filter(|(_, user)| !user.erased);
         self.send_all(
@@ -109,7 +110,7 @@ fn check_charges(world: &World) -> Checked {
 
 /// Checks that no code of a show is valid, and that every payer has their money back, unless a failed refund reserves
 /// it or staff have withdrawn the claim.
-fn check_cancelled(world: &World) -> Checked {
+fn check_cancelled(world: &World, remainders: &Remainders) -> Checked {
     let is_cancelled =
         |ticket: &Ticket| ticket.show.and_then(|id| world.show_of(id)).is_some_and(|it| it.is_cancelled());
     for (key, ticket) in world.rows::<Ticket>(Table::Tickets) {
@@ -132,7 +133,10 @@ fn check_cancelled(world: &World) -> Checked {
         let is_invented = provider::held_minor(world, PaymentId(key.last()), payment).is_none();
         let is_gone = |ticket| is_invented && (order.status == OrderStatus::Refunded || order.has_returned(ticket));
         let is_kept = |it| lost_resales.contains(&it) || is_gone(it) || !is_cancelled(&world.ticket_of(it));
-        let kept = order.lines.iter().filter(|line| is_kept(line.ticket)).map(|line| line.price_minor);
+        let kept = order.lines.iter().map(|line| match is_kept(line.ticket) {
+            true => line.price_minor,
+            false => remainders.of(payment.order, line.ticket),
+        });
         let withdrawn = refunds.iter().filter_map(|(_, it)| Some(it.tagged.withdrawal.as_ref()?.amount_minor));
         let kept_minor = query::charge_account(&world.state, payment, &order).unwrap().map_or(0, |it| it.kept_minor);
         ensure!(

@@ -1,9 +1,11 @@
 //! Faults of released versions, whose rules cannot change. The scan is right to report them, so a walk avoids them until
 //! its cluster has the repair. Where time or the provider causes one, the checks allow for it below that version.
 
+use std::collections::BTreeMap;
+
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Order, OrderRefund, RefundReason, Ticket};
-use holdfast_ledger::id::UserId;
+use holdfast_ledger::id::{OrderId, RefundId, TicketId, UserId};
 use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::{Feature, Version};
 
@@ -53,4 +55,34 @@ pub fn counted_buyer(world: &World, order: &Order) -> UserId {
     let has_tickets = order.status.holds_tickets() || order.is_sold();
     let named = order.kept_lines().find_map(|line| world.ticket_of(line.ticket).allocation?.buyer);
     named.filter(|_| has_tickets).unwrap_or(order.late_buyer())
+}
+
+/// The parts of prices that recovered refunds have left without a claim, below version 10.
+#[derive(Clone, Default)]
+pub struct Remainders {
+    /// The refunds of that time. A recovered one has what it left of each of its tickets.
+    refunds: BTreeMap<(OrderId, RefundId), Vec<(TicketId, u64)>>,
+}
+
+impl Remainders {
+    /// Notes the new refunds of the last entry, which began at `version`.
+    pub fn learn(&mut self, world: &World, version: Version) {
+        if Feature::RecoveredRemainders.enabled(version) {
+            return;
+        }
+        for (key, refund) in world.rows::<OrderRefund>(Table::Refunds) {
+            let (order, id) = (OrderId(key.first()), RefundId(key.last()));
+            self.refunds.entry((order, id)).or_insert_with(|| {
+                let is_recovered = id.0.lineage() < world.state.meta().lineage && refund.reason.takes_tickets_back();
+                let lines = world.order_of(order).lines.into_iter().filter(|_| is_recovered);
+                lines.filter_map(|it| Some((it.ticket, it.price_minor - refund.amount_of(it.ticket)?))).collect()
+            });
+        }
+    }
+
+    /// Returns the most that they can have left of a ticket's price.
+    pub fn of(&self, order: OrderId, ticket: TicketId) -> u64 {
+        let left = self.refunds.iter().filter(|((it, _), _)| *it == order).flat_map(|(_, left)| left);
+        left.filter(|(it, _)| *it == ticket).map(|(_, minor)| *minor).max().unwrap_or(0)
+    }
 }
