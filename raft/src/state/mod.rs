@@ -36,6 +36,8 @@ use crate::version;
 
 mod cache;
 pub(crate) mod database;
+#[cfg(test)]
+mod deleted_rows;
 mod ends;
 mod flush;
 mod key;

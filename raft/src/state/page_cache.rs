@@ -12,9 +12,11 @@ use holdfast_ledger::storage::tables::Table;
 
 use crate::engine::Order;
 
-/// The maximum number of pages, and of rows in one. The cached tables are indexes with short keys and empty rows.
+/// The maximum number of pages, and of their rows together. The cached tables are indexes with short keys and empty rows.
 const PAGES_MAX: usize = 1_024;
-const ROWS_MAX: usize = 64;
+const ROWS_MAX: usize = 65_536;
+/// The maximum number of rows in one page. It has room for the longest page of a list.
+const PAGE_ROWS_MAX: usize = 128;
 
 pub type Page = Vec<(Bytes, Bytes)>;
 
@@ -33,28 +35,39 @@ impl PageRequest {
     pub fn is_cached(&self) -> bool {
         let is_shared = matches!(
             self.table,
-            Table::FreeRuns | Table::FreeStanding | Table::ResaleOffers | Table::ShowsByKey | Table::ShowsByStart
+            Table::FreeRuns
+                | Table::FreeStanding
+                | Table::ResaleOffers
+                | Table::ShowsByKey
+                | Table::ShowsByStart
+                | Table::TicketsAvailable
+                | Table::TicketsByShow
         );
-        is_shared && self.rows <= ROWS_MAX
+        is_shared && self.rows <= PAGE_ROWS_MAX
     }
 }
 
 #[derive(Debug, Default)]
-pub struct PageCache(HashMap<PageRequest, Page, RandomState>);
+pub struct PageCache {
+    pages: HashMap<PageRequest, Page, RandomState>,
+    rows: usize,
+}
 
 impl PageCache {
     pub fn get(&self, request: &PageRequest) -> Option<Page> {
-        self.0.get(request).cloned()
+        self.pages.get(request).cloned()
     }
 
     pub fn insert(&mut self, request: PageRequest, page: Page) {
-        if self.0.len() >= PAGES_MAX {
+        if self.pages.len() >= PAGES_MAX || self.rows + page.len() > ROWS_MAX {
             self.clear();
         }
-        self.0.insert(request, page);
+        self.rows += page.len();
+        self.pages.insert(request, page);
     }
 
     pub fn clear(&mut self) {
-        self.0.clear();
+        self.pages.clear();
+        self.rows = 0;
     }
 }

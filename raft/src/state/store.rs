@@ -41,7 +41,7 @@ pub struct StateStore {
     frozen: Option<Arc<Overlay>>,
     cache: Mutex<RowCache>,
     pages: Mutex<PageCache>,
-    /// The keys at which searches of the tables begin.
+    /// The keys at which searches begin.
     starts: Mutex<Starts>,
     /// The keys beyond which the engine and the frozen generation have no rows.
     ends: Mutex<Ends>,
@@ -191,7 +191,7 @@ impl Read for StateStore {
         let key = Key::from(key);
         let row = match self.active.get(table, &key) {
             Some(row) => row.clone(),
-            None if self.start(table)?.is_none() => return Ok(None),
+            None if self.start(table, &[])? == Start::End => return Ok(None),
             None => self.below_active(table, &key)?,
         };
         if is_kept {
@@ -210,39 +210,35 @@ impl Read for StateStore {
         order: Order,
         limit: usize,
     ) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
-        let Some(start) = self.start(table)? else { return Ok(Vec::new()) };
-        let finds_first = from <= &start[..] && order == Order::Ascending && limit > 0;
-        let from = from.max(&start[..]);
-        if to.is_some_and(|to| to <= from) {
+        let Start::At(start) = self.start(table, from)? else { return Ok(Vec::new()) };
+        if to.is_some_and(|to| to <= &start[..]) {
             return Ok(Vec::new());
         }
-        let rows = self.merge(table, from, to, order, limit)?;
-        if finds_first {
-            self.record_start(table, rows.first().map(|(key, _)| &key[..]).or(to).map(Key::from));
+        let rows = self.merge(table, &start, to, order, limit)?;
+        let first = rows.first().map(|(key, _)| &key[..]).or(to);
+        if order == Order::Ascending && limit > 0 && first != Some(&start[..]) {
+            self.record_start(table, from, first);
         }
         Ok(rows)
     }
 }
 
 impl StateStore {
-    /// Returns a key before which the table has no row, or `None` if it is empty.
-    fn start(&self, table: Table) -> Result<Option<Key>, StoreError> {
-        let known = self.starts.lock().expect("nothing panics while it holds the starts").of(table);
-        match known {
-            Start::At(first) => Ok(Some(first)),
-            Start::Empty => Ok(None),
-            Start::Unknown => {
-                let rows = self.merge(table, &[], None, Order::Ascending, 1)?;
-                let first = rows.first().map(|(key, _)| Key::from(&key[..]));
-                self.record_start(table, first.clone());
-                Ok(first)
-            }
+    /// Returns the first key at which a search from `from` can find a row.
+    fn start(&self, table: Table, from: &[u8]) -> Result<Start, StoreError> {
+        let known = || self.starts.lock().expect("nothing panics while it holds the starts").of(table, from);
+        if let Some(start) = known() {
+            return Ok(start);
         }
+        let rows = self.merge(table, &[], None, Order::Ascending, 1)?;
+        self.record_start(table, &[], rows.first().map(|(key, _)| &key[..]));
+        Ok(known().expect("the start of the table is recorded"))
     }
 
-    /// Records what a read has found. Nothing was written meanwhile, because a writer borrows the store alone.
-    fn record_start(&self, table: Table, first: Option<Key>) {
-        self.starts.lock().expect("nothing panics while it holds the starts").found(table, first);
+    /// Records what a search has found. Nothing was written meanwhile, because a writer borrows the store alone.
+    fn record_start(&self, table: Table, from: &[u8], first: Option<&[u8]>) {
+        let start = first.map_or(Start::End, |first| Start::At(Key::from(first)));
+        self.starts.lock().expect("nothing panics while it holds the starts").found(table, from, start);
     }
 
     /// Returns whether `key` follows all keys that the table has in the engine and in the frozen generation.
@@ -430,6 +426,30 @@ mod tests {
             let (mut store, mut model) = (open(&SimDisk::new(seed)), MemoryStore::default());
             for _ in 0..400 {
                 step(&mut rng, &mut store, &mut model);
+                compare(&mut rng, &store, &model);
+            }
+        }
+    }
+
+    /// Few rows stay, so most searches cross a gap that an earlier one has found.
+    #[test]
+    fn reads_equal_a_map_while_rows_are_taken_from_the_front_of_their_prefix() {
+        for seed in 0..50 {
+            let mut rng = SmallRng::seed_from_u64(seed);
+            let (mut store, mut model) = (open(&SimDisk::new(seed)), MemoryStore::default());
+            for _ in 0..400 {
+                step(&mut rng, &mut store, &mut model);
+                store.begin_entry();
+                let (table, prefix) = (TABLES[rng.random_range(0..3)], rng.random_range(0..8));
+                let first = |store: &dyn Read| store.range(table, &[prefix], Some(&[prefix + 1]), Order::Ascending, 2);
+                let taken = first(&model).expect("read");
+                assert_eq!(first(&store).as_ref(), Ok(&taken));
+                taken.iter().for_each(|(key, _)| store.delete(table, key).expect("deleted"));
+                first(&store).expect("read");
+                match rng.random_range(0..4) {
+                    0 => store.roll_back(),
+                    _ => taken.iter().for_each(|(key, _)| model.delete(table, key).expect("deleted")),
+                }
                 compare(&mut rng, &store, &model);
             }
         }

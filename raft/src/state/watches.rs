@@ -3,14 +3,22 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
-use holdfast_ledger::id::Id;
+use holdfast_ledger::id::{ID_BYTES, Id};
 use holdfast_ledger::storage::tables::Table;
 use tokio::sync::Notify;
 
 use super::key::Key;
 
-/// The tables whose rows can be watched. Their keys are ids, which no two tables share.
-const WATCHED: [Table; 3] = [Table::Orders, Table::Payments, Table::Users];
+/// The tables whose rows can be watched. Each key begins with the id of the entity that the row belongs to.
+const WATCHED: [Table; 7] = [
+    Table::Orders,
+    Table::Payments,
+    Table::Tickets,
+    Table::Users,
+    Table::ApiKeys,
+    Table::PlacesByUser,
+    Table::WaitingByUser,
+];
 
 #[derive(Debug, Default)]
 struct Readers(BTreeMap<Key, Vec<Arc<Notify>>>);
@@ -40,8 +48,8 @@ impl Watches {
 
     pub(super) fn wake<'a>(&self, changed: impl Iterator<Item = (Table, &'a Key)>) {
         let readers = lock(&self.0);
-        let watching = changed.filter(|(table, _)| WATCHED.contains(table)).filter_map(|(_, key)| readers.0.get(key));
-        watching.flatten().for_each(|reader| reader.notify_one());
+        let ids = changed.filter(|(table, _)| WATCHED.contains(table)).filter_map(|(_, key)| key.get(..ID_BYTES));
+        ids.filter_map(|id| readers.0.get(id)).flatten().for_each(|reader| reader.notify_one());
     }
 }
 

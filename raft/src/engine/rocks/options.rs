@@ -35,6 +35,9 @@ const BUFFER_BLOOM_SHARE: f64 = 0.02;
 const MESSAGES_BYTES_MAX: usize = 1 << 20;
 /// Number of files of the write-ahead log that are kept for reuse.
 const RECYCLED_FILES: usize = 2;
+/// A file of the state is compacted if this many of so many consecutive keys are deleted. Searches pass each of them.
+const DELETED_KEYS: usize = 4_096;
+const DELETED_AMONG: usize = 8_192;
 
 /// Sets the options of the table files. Indexes and filters are partitioned, and the parts are read and cached like any
 /// other block. Those of a large file would otherwise be blocks of megabytes, which push each other out of the cache.
@@ -81,6 +84,7 @@ pub fn options(purpose: Purpose, EngineLimits { files_max, caches }: EngineLimit
             // Most rows that are looked up are in a file, or nowhere.
             options.set_memtable_whole_key_filtering(true);
             options.set_memtable_prefix_bloom_ratio(BUFFER_BLOOM_SHARE);
+            options.add_compact_on_deletion_collector_factory(DELETED_AMONG, DELETED_KEYS, 0.0);
         }
     }
     if let Some(files_max) = files_max {
