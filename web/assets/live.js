@@ -130,6 +130,7 @@ export function show(page, sent) {
   const before = news();
   const wasPaid = document.getElementById("paid") !== null;
   const version = livePart()?.dataset.version;
+  const availability = livePart()?.dataset.availability;
   const parts = !sent && isAnswer() ? PARTS.filter((part) => part !== "#main") : PARTS;
   keepFocus(() => {
     for (const part of parts) {
@@ -146,6 +147,12 @@ export function show(page, sent) {
   if (livePart()?.dataset.version !== version) document.querySelector("[data-unsent]")?.remove();
   // The pay button was at the end of the page, and the ticket is at its top.
   if (!wasPaid && document.getElementById("paid")) scrollTo(0, 0);
+  // The stream of a list names its tickets, which may be others now.
+  if (stream && livePart()?.dataset.availability !== availability) {
+    stream.close();
+    stream = null;
+    connect();
+  }
   keepPrice(sent);
   followTurn();
   document.dispatchEvent(new Event("shown"));

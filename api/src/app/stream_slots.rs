@@ -7,13 +7,13 @@ use std::time::Duration;
 use crate::app::limits::Peer;
 use crate::wire::error::ApiError;
 
-/// Maximum number of streams of this node.
+/// Maximum number of streams in one set of slots.
 const STREAMS_MAX: usize = 2_000;
-/// Maximum number of streams of one address.
+/// Maximum number of those that one address has.
 const STREAMS_PER_ADDRESS_MAX: usize = 50;
 
-/// The maximum number of state polls per second, for all streams together.
-const POLLS_PER_S_MAX: u32 = 5_000;
+/// The rate at which streams poll after a change that concerns all of them.
+pub const POLLS_PER_S_MAX: u32 = 5_000;
 
 /// The number of open streams.
 #[derive(Clone)]
@@ -65,8 +65,8 @@ impl Slots {
         Ok(Slot { slots: self.clone(), address })
     }
 
-    /// Returns the minimum interval between two polls of one stream. Every entry wakes every stream, so many streams
-    /// would otherwise take the CPU from buyers.
+    /// Returns the time over which the polls after one change are spread. It may wake every stream, and so many polls at
+    /// once would take the CPU from buyers.
     pub fn rest(&self) -> Duration {
         let streams = self.taken.lock().expect("nothing panics while it holds the slots").streams;
         Duration::from_secs(1) * streams as u32 / POLLS_PER_S_MAX

@@ -143,7 +143,7 @@ impl Watched for ClusterWatched {
         POLL_INTERVAL
     }
 
-    fn rest(&self) -> Duration {
+    fn rest(&self, _app: &App) -> Duration {
         POLL_INTERVAL
     }
 }

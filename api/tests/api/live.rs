@@ -1,11 +1,15 @@
 //! Server-sent events: their content and order, where a stream resumes, and when it closes.
 
+use std::time::Duration;
+
 use holdfast_ledger::command::Command;
 use holdfast_testkit::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::world::World;
 use holdfast_testkit::world::short_locks;
-use serde_json::json;
+use serde_json::{Value, json};
+use tokio::task::JoinHandle;
+use tokio::time::timeout;
 
 use crate::connections;
 
@@ -85,6 +89,55 @@ async fn all_tickets_are_told_in_order_and_from_an_index_on() {
             assert_eq!((told.name.as_str(), &told.data["status"]), ("availability", &json!("available")));
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_viewer_gets_only_the_tickets_that_they_name() {
+    let mut seller = Client::new().await;
+    let named = seller.ticket("1").await;
+    let other = seller.ticket("2").await;
+    let nobody = Client::anonymous(SHARED_URL);
+    let path = format!("/api/tickets/events?tickets={named},{NO_SUCH_ID}");
+    let mut events = nobody.follow(&path, None).await;
+    let since = events.next().await.unwrap().id.unwrap();
+    let mut buyer = Client::new().await;
+    buyer.order(&other).await;
+    buyer.order(&named).await;
+    let mut resumed = nobody.follow(&path, Some(&since)).await;
+    assert_eq!(resumed.next().await.unwrap().name, "ready");
+    for stream in [&mut events, &mut resumed] {
+        let change = stream.next().await.unwrap().data;
+        assert_eq!((&change["id"], &change["status"]), (&json!(named), &json!("locked")));
+    }
+    let too_many: Vec<String> = (0..=100).map(|number| format!("{number:024}")).collect();
+    for bad in ["", "x", &too_many.join(",")] {
+        let response = nobody.clone().get(&format!("/api/tickets/events?tickets={bad}")).await.is(400);
+        assert_eq!(response.body["errors"][0]["field"], "tickets");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sleeping_stream_wakes_for_its_own_rows() {
+    let (ticket, mut holder) = a_ticket_and_a_buyer(SHARED_URL).await;
+    holder.order(&ticket).await;
+    let mut waiter = Client::new().await;
+    let line = format!("/api/tickets/{ticket}/line");
+    let of_ticket = holder.follow(&format!("/api/tickets/{ticket}/events"), None).await;
+    let of_waits = waiter.follow("/api/users/me/waiting-list/events", None).await;
+    let of_list = holder.follow(&format!("/api/tickets/events?tickets={NO_SUCH_ID}"), None).await;
+    let [of_ticket, of_waits, of_list] = [of_ticket, of_waits, of_list].map(|mut events| {
+        tokio::spawn(async move {
+            events.next().await;
+            events.next().await.unwrap().data
+        })
+    });
+    // A stream also looks by itself, but only every three seconds.
+    let soon = async |second: JoinHandle<Value>| timeout(Duration::from_secs(1), second).await.expect("it is woken");
+    waiter.post(&line, json!({})).await.is(201);
+    assert_eq!(soon(of_ticket).await.unwrap()["lineLength"], 1);
+    assert_eq!(soon(of_waits).await.unwrap()["waiting"], 1);
+    holder.post("/api/users/signout", json!({})).await.is(200);
+    assert_eq!(soon(of_list).await.unwrap()["reason"], "signed_out");
 }
 
 #[tokio::test(start_paused = true)]

@@ -51,4 +51,5 @@ mod tokens;
 mod transfers;
 mod typed;
 mod users;
+mod viewers;
 mod visitors;

@@ -67,6 +67,12 @@ impl World {
         app(&self.node, settings())
     }
 
+    /// Returns the number of rows that the node has read by key so far.
+    pub fn rows_read(&self) -> u64 {
+        let counts = self.node.read_now(|state| Ok(state.store().row_counts())).expect("the node runs");
+        counts.iter().map(|(_, [read, _])| read).sum()
+    }
+
     /// Proposes a command as the cluster itself, such as a ban, roles or a policy.
     pub async fn as_system(&self, command: Command) -> Reply {
         node::as_system(&self.node, command).await.expect("the system may")

@@ -144,6 +144,12 @@ impl HomePage {
         cities
     }
 
+    /// Returns the path of the stream with the changes of the listed tickets.
+    fn availability(&self) -> String {
+        let ids: Vec<&str> = self.results.tickets.iter().map(|ticket| ticket.id.as_str()).collect();
+        format!("/api/tickets/events?tickets={}", ids.join(","))
+    }
+
     /// `4 events for “cubs”`
     fn heading(&self) -> String {
         match (self.results.shows.filter(|count| *count > 0 && self.results.tickets.is_empty()), self.search.q.trim()) {

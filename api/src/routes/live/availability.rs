@@ -1,60 +1,87 @@
-//! The stream of availability changes of all tickets. It tails the outbox, which has the changes in order.
+//! The stream of availability changes of many tickets. Its frames come from the ring that all viewers share.
 
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use std::collections::BTreeSet;
+use std::time::Duration;
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::types::TicketStatus;
-use holdfast_events::wire::{Price, convert};
-use holdfast_ledger::event::{Event, EventBody, More};
-use holdfast_ledger::id::{TicketId, UserId};
-use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::id::TicketId;
 use holdfast_ledger::lineage::is_before_restore;
-use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use serde::Serialize;
+use serde::Deserialize;
 use serde_json::json;
+use utoipa::IntoParams;
 
 use super::frame::Frame;
-use super::{Reader, ResumeQuery, Watched, respond};
+use super::outbox::{self, BACKLOG_EVENTS_MAX};
+use super::{Reader, ResumeQuery, Trigger, Watched, respond};
+use crate::app::ticket_changes::{Gap, Subscription};
 use crate::app::{App, Ledger};
+use crate::extract::QueryOf;
 use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
 
-/// A client that lags by more than this many events must reload the list.
-const BACKLOG_EVENTS_MAX: u64 = 2_000;
+/// The maximum number of tickets that a viewer names.
+const TICKETS_MAX: usize = 100;
 
-/// A ticket in the stream.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct AvailabilityView {
-    id: TicketId,
-    status: TicketStatus,
-    title: String,
-    price: Price,
-    currency: Currency,
-    user_id: UserId,
-    version: u64,
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct AvailabilityQuery {
+    /// Up to 100 ticket ids, separated by commas. The stream then has only the changes of these tickets.
+    tickets: Option<String>,
 }
 
-/// `GET /api/tickets/events`: streams every change of any ticket outside drafts, as server-sent events. `ready` comes first.
-/// `availability` events carry the ticket's id, status, title, price and version. `reset` means that the client missed
-/// too much and must reload the list.
+impl AvailabilityQuery {
+    /// Returns the named tickets; none if the viewer wants all.
+    fn tickets(&self) -> Result<BTreeSet<TicketId>, ApiError> {
+        let ids = self.tickets.iter().flat_map(|ids| ids.split(','));
+        let tickets = ids.map(|id| path_id(id, "tickets")).collect::<Result<BTreeSet<TicketId>, _>>()?;
+        if tickets.len() > TICKETS_MAX {
+            return Err(ApiError::bad_field("tickets", "invalid", format!("Name at most {TICKETS_MAX} tickets")));
+        }
+        Ok(tickets)
+    }
+}
+
+/// `GET /api/tickets/events`: streams every change of any ticket outside drafts, or of those in `tickets`, as server-sent
+/// events. `ready` comes first. `availability` events carry the ticket's id, status, title, price and version. `reset`
+/// means that the client missed too much and must reload the list.
 #[utoipa::path(
-    get, path = "/api/tickets/events", tag = "tickets", params(ResumeQuery),
+    get, path = "/api/tickets/events", tag = "tickets", params(AvailabilityQuery, ResumeQuery),
     responses(
         (status = 200, description = "An event stream", body = String, content_type = "text/event-stream"),
         (status = 503, description = "Too many streams, or the node is unavailable", body = Problem),
     )
 )]
-pub async fn availability(State(app): State<App>, reader: Reader) -> Result<Response, ApiError> {
+pub async fn availability(
+    State(app): State<App>,
+    QueryOf(query): QueryOf<AvailabilityQuery>,
+    reader: Reader,
+) -> Result<Response, ApiError> {
+    let tickets = query.tickets()?;
     let resumes_at = reader.resumes_at;
-    let find = |state: &Ledger| resumes_at.map_or(Ok(Some(state.meta().event_seq)), |index| last_until(state, index));
-    let seen = reader.read(&app, find).await?;
-    let watched = Availability { last_sent: seen.value, began: false };
-    Ok(respond(app, reader, watched))
+    let (first, after) = reader.read(&app, |state| begin(state, resumes_at)).await?.value;
+    let start_task = || drop(tokio::spawn(outbox::follow(app.clone())));
+    let subscription = app.ticket_changes.subscribe(tickets, after, start_task);
+    Ok(respond(app, reader, Availability { first: Some(first), subscription }))
+}
+
+/// Returns the first frame of a stream, and the number of the event after which it continues.
+fn begin(state: &Ledger, resumes_at: Option<u64>) -> Result<(Frame, u64), StoreError> {
+    let meta = state.meta();
+    let seen = resumes_at.map_or(Ok(Some(meta.event_seq)), |index| last_until(state, index))?;
+    let Some(seen) = seen.filter(|seen| meta.event_seq <= seen + BACKLOG_EVENTS_MAX) else {
+        return Ok((reset(state), meta.event_seq));
+    };
+    let index = (seen == meta.event_seq).then_some(meta.index);
+    Ok((Frame::new("ready", index, &json!({"logIndex": meta.index})), seen))
+}
+
+fn reset(state: &Ledger) -> Frame {
+    let index = state.meta().index;
+    Frame::new("reset", Some(index), &json!({ "logIndex": index }))
 }
 
 /// Returns the number of the last event of the entries up to `index`; `None` if some later events were removed, or a
@@ -79,84 +106,29 @@ fn last_until(state: &Ledger, index: u64) -> Result<Option<u64>, StoreError> {
 }
 
 struct Availability {
-    /// The number of the last event that was sent; `None` if the reader missed too much.
-    last_sent: Option<u64>,
-    began: bool,
+    /// `ready` or `reset`, until it is sent.
+    first: Option<Frame>,
+    subscription: Subscription,
 }
 
 impl Watched for Availability {
     fn poll(&mut self, _app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
-        let meta = state.meta();
-        let is_missed =
-            |last_sent: u64| last_sent + 1 < meta.outbox_first || meta.event_seq > last_sent + BACKLOG_EVENTS_MAX;
-        let last_sent = match self.last_sent {
-            Some(last_sent) if !is_missed(last_sent) => last_sent,
-            _ => {
-                self.last_sent = Some(meta.event_seq);
-                self.began = true;
-                return Ok(vec![Frame::new("reset", Some(meta.index), &json!({"logIndex": meta.index}))]);
-            }
-        };
-        let mut frames = Vec::new();
-        if !self.began {
-            self.began = true;
-            let index = (last_sent == meta.event_seq).then_some(meta.index);
-            frames.push(Frame::new("ready", index, &json!({"logIndex": meta.index})));
+        if let Some(first) = self.first.take() {
+            return Ok(vec![first]);
         }
-        let mut last_sent = last_sent;
-        // Pages without tickets are skipped.
-        while frames.is_empty() && last_sent < meta.event_seq {
-            last_sent = self.add_page(state, last_sent, &mut frames)?;
+        match self.subscription.take(state.meta().event_seq) {
+            Ok(frames) => Ok(frames.into_iter().map(Frame).collect()),
+            Err(Gap::Missed) => Ok(vec![reset(state)]),
+            Err(Gap::Closed) => Err(StoreError("the changes of tickets could not be read".into())),
         }
-        Ok(frames)
     }
-}
 
-impl Availability {
-    /// Adds one page of the events after `told`, and returns the number of the last.
-    fn add_page(&mut self, state: &Ledger, last_sent: u64, frames: &mut Vec<Frame>) -> Result<u64, StoreError> {
-        let events = query::events(state, last_sent, PAGE_ROWS_MAX)?.events;
-        let mut public = BTreeMap::new();
-        for (at, event) in events.iter().enumerate() {
-            if let More::ShowTicket { show, category: Some(_), .. } = event.more {
-                let is_public = match public.entry(show) {
-                    Entry::Occupied(known) => *known.get(),
-                    Entry::Vacant(new) => *new.insert(crate::routes::shows::visible(state, show, None)?.is_some()),
-                };
-                if !is_public {
-                    continue;
-                }
-            }
-            // A reader that disconnects within an entry must not miss the rest of it.
-            let ends_entry = match events.get(at + 1) {
-                Some(next) => next.index != event.index,
-                None => event.seq == state.meta().event_seq,
-            };
-            frames.extend(
-                view(state, event)?.map(|view| Frame::new("availability", ends_entry.then_some(event.index), &view)),
-            );
-        }
-        let last_sent = events.last().map_or(state.meta().event_seq, |event| event.seq);
-        self.last_sent = Some(last_sent);
-        Ok(last_sent)
+    fn trigger(&self) -> Trigger {
+        Trigger::Signal(self.subscription.signal.clone())
     }
-}
 
-/// Returns the ticket that an event describes, or `None` if the event is about something else.
-fn view(state: &Ledger, event: &Event) -> Result<Option<AvailabilityView>, StoreError> {
-    let EventBody::Ticket { title, price_minor, currency, user, holding, withdrawn, .. } = &event.body else {
-        return Ok(None);
-    };
-    let category = if let More::ShowTicket { category, .. } = event.more { category } else { None };
-    let public = query::public_terms(state, TicketId(event.entity), *holding, category)?;
-    let (title, price_minor) = public.unwrap_or_else(|| (title.clone(), *price_minor));
-    Ok(Some(AvailabilityView {
-        id: TicketId(event.entity),
-        status: convert::ticket_status(*holding, *withdrawn).0,
-        title,
-        price: Price::new(price_minor, *currency),
-        currency: *currency,
-        user_id: *user,
-        version: event.version,
-    }))
+    /// The task that wakes the viewers also paces them.
+    fn rest(&self, _app: &App) -> Duration {
+        Duration::ZERO
+    }
 }

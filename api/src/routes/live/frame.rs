@@ -1,35 +1,23 @@
 //! One server-sent event as bytes (WHATWG HTML, "Server-sent events").
 
-use std::fmt::Write;
-
 use bytes::Bytes;
 use serde::Serialize;
 
-/// One event.
+/// One event, as it is sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Frame {
-    name: &'static str,
-    /// The log index up to which the client is current after this event; `None` in the middle of an entry.
-    index: Option<u64>,
-    /// JSON in one line.
-    data: String,
-}
+pub struct Frame(pub Bytes);
 
 impl Frame {
+    /// `index` is the log index up to which the client is current after this event; `None` in the middle of an entry.
     pub fn new(name: &'static str, index: Option<u64>, data: &impl Serialize) -> Frame {
-        Frame { name, index, data: serde_json::to_string(data).expect("our views have a JSON form") }
+        let id = index.map(|index| format!("id: {index}\n")).unwrap_or_default();
+        let data = serde_json::to_string(data).expect("our views have a JSON form");
+        Frame(format!("{id}event: {name}\ndata: {data}\n\n").into())
     }
 }
 
 pub fn encode(frames: &[Frame]) -> Bytes {
-    let mut text = String::with_capacity(frames.iter().map(|frame| frame.data.len() + 64).sum());
-    for Frame { name, index, data } in frames {
-        if let Some(index) = index {
-            writeln!(text, "id: {index}").expect("a string takes everything");
-        }
-        write!(text, "event: {name}\ndata: {data}\n\n").expect("a string takes everything");
-    }
-    text.into()
+    frames.iter().map(|Frame(bytes)| &bytes[..]).collect::<Vec<_>>().concat().into()
 }
 
 #[cfg(test)]

@@ -1,18 +1,19 @@
 //! Server-sent events: the changes of tickets, orders and the cluster, as they happen.
 //!
-//! Each stream follows this node's own state. It waits until the node has applied more entries, reads the watched
-//! entity, and sends what is new, with the log index of that state. A client that reconnects, to any node, sends the
-//! last index that it received (`Last-Event-ID`) and receives only later changes. After a restore it gets the current
-//! state. A node that is cut off ends its streams, so that their clients move to another.
+//! Each stream follows this node's own state. It sleeps until an entry concerns it, reads the watched entity, and sends
+//! what is new, with the log index of that state. A client that reconnects, to any node, sends the last index that it
+//! received (`Last-Event-ID`) and receives only later changes. After a restore it gets the current state. A node that
+//! is cut off ends its streams, so that their clients move to another.
 //!
 //! There is no per-client queue. A stream reads the state when its connection is writable, so a slow client skips
 //! states but never gets stale ones. The server's write timeout ends the stream of a client that stops reading. The
-//! number of streams is limited per node and per IP address.
+//! number of streams is limited per node and per IP address, and those of orders are counted apart.
 //!
 //! A stream may skip intermediate states. Clients that need every change consume the events instead.
 
 mod availability;
 mod frame;
+mod outbox;
 mod streams;
 mod waiting;
 
@@ -23,7 +24,9 @@ use axum::body::Body;
 use axum::extract::FromRequestParts;
 use axum::response::Response;
 use bytes::Bytes;
-use futures_util::{FutureExt, StreamExt, stream};
+use futures_util::{StreamExt, stream};
+use holdfast_ledger::entities::{Holding, Ticket};
+use holdfast_ledger::id::{Id, TicketId};
 use holdfast_ledger::lineage::is_before_restore;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -32,14 +35,14 @@ use holdfast_raft::state::RowWatch;
 use http::request::Parts;
 use http::{HeaderValue, StatusCode, header};
 use serde::Deserialize;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, timeout};
 use utoipa::IntoParams;
 
 pub use self::frame::Frame;
 pub use self::streams::routes;
 use crate::app::limits::Peer;
-use crate::app::stream_slots::Slot;
+use crate::app::stream_slots::{Slot, Slots};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::QueryOf;
 use crate::extract::session::{self, Caller, Identity};
@@ -47,7 +50,7 @@ use crate::wire::error::ApiError;
 
 /// The interval at which an idle stream sends a comment, so that proxies keep the connection open.
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
-/// The longest interval between two checks that the node still has a leader.
+/// The longest interval between two checks that the node still has a leader, and the reader their credential.
 const LEADER_CHECK_INTERVAL: Duration = Duration::from_secs(3);
 /// The default interval between two polls of the state.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -59,6 +62,25 @@ const RETRY_MS: u64 = 2_000;
 #[derive(Clone)]
 pub struct Stopping(pub Arc<watch::Receiver<bool>>);
 
+/// What leads to a stream's next poll.
+pub enum Trigger {
+    AnyEntry,
+    /// A change of the rows of these entities.
+    Rows(Vec<Id>),
+    Signal(Arc<Notify>),
+}
+
+/// Returns a ticket, and the order that has the end of its lock.
+fn rows_of_ticket(id: TicketId, ticket: &Ticket) -> impl Iterator<Item = Id> + use<> {
+    let order = if let Holding::Locked { order } = ticket.holding { Some(order.0) } else { None };
+    std::iter::once(id.0).chain(order)
+}
+
+/// Returns a random interval between two polls, for streams of which one change may wake thousands.
+fn spread_rest(app: &App) -> Duration {
+    POLL_INTERVAL + app.streams.rest().mul_f64(rand::random())
+}
+
 /// An entity that a stream watches.
 pub trait Watched: Send + Sync + 'static {
     /// Prepares the next [`Watched::poll`], for example by querying other nodes.
@@ -69,9 +91,9 @@ pub trait Watched: Send + Sync + 'static {
     /// Returns what is new since the last call. It must be fast, because no entry is applied meanwhile.
     fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError>;
 
-    /// Returns the watch of the rows that the last poll has read. Without one, any entry leads to the next poll.
-    fn take_watch(&mut self) -> Option<RowWatch> {
-        None
+    /// Returns what may change the result of the last poll.
+    fn trigger(&self) -> Trigger {
+        Trigger::AnyEntry
     }
 
     /// Returns the maximum interval between two polls, which applies while no entry is applied.
@@ -79,8 +101,8 @@ pub trait Watched: Send + Sync + 'static {
         KEEP_ALIVE
     }
 
-    /// Returns the minimum interval between two polls. Without it, every entry would wake every stream.
-    fn rest(&self) -> Duration {
+    /// Returns the minimum interval between two polls.
+    fn rest(&self, _app: &App) -> Duration {
         POLL_INTERVAL
     }
 }
@@ -135,6 +157,23 @@ impl FromRequestParts<App> for Reader {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Reader, ApiError> {
+        Reader::with_slot_of(&app.streams, parts, app).await
+    }
+}
+
+/// The client of an order's stream, whose slot no other kind of stream can take.
+struct OrderReader(Reader);
+
+impl FromRequestParts<App> for OrderReader {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<OrderReader, ApiError> {
+        Reader::with_slot_of(&app.order_streams, parts, app).await.map(OrderReader)
+    }
+}
+
+impl Reader {
+    async fn with_slot_of(slots: &Slots, parts: &mut Parts, app: &App) -> Result<Reader, ApiError> {
         let QueryOf(query): QueryOf<ResumeQuery> = QueryOf::from_request_parts(parts, app).await?;
         let header = parts.headers.get("last-event-id").map(|value| value.to_str().unwrap_or("?"));
         let text = header.or(query.last_event_id.as_deref()).filter(|text| !text.is_empty());
@@ -148,7 +187,7 @@ impl FromRequestParts<App> for Reader {
         let token = session::bearer_token(&parts.headers).filter(|_| is_service);
         let service_key = token.and_then(|token| app.tokens.key_id(token));
         let peer = parts.extensions.get::<Peer>().copied().filter(|peer| app.limiter.applies_to(Some(*peer)));
-        let slot = app.streams.take(peer).inspect_err(|error| {
+        let slot = slots.take(peer).inspect_err(|error| {
             if let Some(Peer(address)) = peer.filter(|_| error.status() == StatusCode::TOO_MANY_REQUESTS) {
                 app.settings.trusted_proxies.report_limit(address, &parts.headers, app.now_s());
             }
@@ -206,6 +245,38 @@ struct Running<W> {
     _slot: Slot,
 }
 
+/// A trigger, from the state of one poll on.
+enum Wait {
+    Beyond(u64),
+    Rows(RowWatch),
+    Signal(Arc<Notify>, RowWatch),
+}
+
+impl Wait {
+    /// `user` is the reader, whose rows change when a session or a key ends.
+    fn new(state: &Ledger, trigger: Trigger, user: Option<Id>) -> Wait {
+        match trigger {
+            Trigger::AnyEntry => Wait::Beyond(state.meta().index),
+            Trigger::Rows(ids) => Wait::Rows(state.store().watch(ids.into_iter().chain(user))),
+            Trigger::Signal(signal) => Wait::Signal(signal, state.store().watch(user)),
+        }
+    }
+
+    async fn changed(self, app: &App) {
+        match self {
+            Wait::Beyond(index) => {
+                app.node.applied_beyond(index).await;
+            }
+            Wait::Rows(watch) => watch.changed().await,
+            Wait::Signal(signal, watch) => tokio::select! {
+                biased;
+                () = signal.notified() => {}
+                () = watch.changed() => {}
+            },
+        }
+    }
+}
+
 /// The reason why a wait ended.
 enum WakeReason {
     Look,
@@ -225,8 +296,9 @@ impl<W: Watched> Running<W> {
         loop {
             self.watched.prepare(&self.app).await;
             let (app, watched) = (&self.app, &mut self.watched);
-            let poll = |state: &Ledger| Ok((watched.poll(app, state)?, state.meta().index));
-            let Ok((frames, index)) = self.app.node.read(Consistency::Stale, poll).await else {
+            let user = self.caller.map(|caller| caller.signed_in.user.0);
+            let poll = |state: &Ledger| Ok((watched.poll(app, state)?, Wait::new(state, watched.trigger(), user)));
+            let Ok((frames, wait)) = self.app.node.read(Consistency::Stale, poll).await else {
                 return Some(self.end("stopping"));
             };
             // After the read, so that no frame is newer than the end of the credential.
@@ -239,22 +311,18 @@ impl<W: Watched> Running<W> {
             if self.said_at.elapsed() >= KEEP_ALIVE {
                 return Some(self.say(Bytes::from_static(b": still here\n\n")));
             }
-            match self.wait(index).await {
-                WakeReason::Look => sleep(self.watched.rest().max(self.app.streams.rest())).await,
+            match self.wait(wait).await {
+                WakeReason::Look => sleep(self.watched.rest(&self.app)).await,
                 WakeReason::Stopping => return Some(self.end("stopping")),
             }
         }
     }
 
-    /// Waits until the node has applied more than `index`, the next poll or keep-alive is due, or the server stops.
-    async fn wait(&mut self, index: u64) -> WakeReason {
+    /// Waits until a change concerns the stream, the next poll or keep-alive is due, or the server stops.
+    async fn wait(&mut self, wait: Wait) -> WakeReason {
         let silent = KEEP_ALIVE.saturating_sub(self.said_at.elapsed());
         let longest = silent.min(self.watched.poll_interval()).min(LEADER_CHECK_INTERVAL);
-        let changed = match self.watched.take_watch() {
-            Some(watch) => watch.changed().left_future(),
-            None => self.app.node.applied_beyond(index).map(drop).right_future(),
-        };
-        let applied = timeout(longest, changed);
+        let applied = timeout(longest, wait.changed(&self.app));
         let stopping = async {
             match &mut self.stopping {
                 // An error means that the sender was dropped: the server stops, too.
@@ -266,7 +334,6 @@ impl<W: Watched> Running<W> {
             biased;
             () = stopping => WakeReason::Stopping,
             _ = applied => WakeReason::Look,
-            () = self.app.removed() => WakeReason::Look,
         }
     }
 

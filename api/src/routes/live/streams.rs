@@ -1,17 +1,18 @@
 //! The streams of one ticket and of one order.
 
+use std::time::Duration;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::entities::{Order, Payment, Refund};
-use holdfast_ledger::id::{OrderId, TicketId};
+use holdfast_ledger::id::{Id, OrderId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_raft::state::RowWatch;
 
 use super::availability::{__path_availability, availability};
 use super::frame::Frame;
 use super::waiting::{__path_waiting, waiting};
-use super::{Reader, ResumeQuery, Watched, respond};
+use super::{OrderReader, Reader, ResumeQuery, Trigger, Watched, respond, rows_of_ticket, spread_rest};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
@@ -54,7 +55,7 @@ async fn of_ticket(State(app): State<App>, PathText(id): PathText, reader: Reade
     let seen = reader.read(&app, find).await?;
     let last = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
     let known = known_version(last, reader.resumes_within(seen.index));
-    Ok(respond(app, reader, TicketWatched { id, caller, known, sent: None }))
+    Ok(respond(app, reader, TicketWatched { id, caller, known, sent: None, rows: vec![id.0] }))
 }
 
 /// `GET /api/orders/:orderId/events`: streams the changes of one of the caller's orders, as server-sent events. The
@@ -71,7 +72,7 @@ async fn of_order(
     State(app): State<App>,
     Holder(caller): Holder,
     PathText(id): PathText,
-    reader: Reader,
+    OrderReader(reader): OrderReader,
 ) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
     let find = |state: &Ledger| {
@@ -86,7 +87,7 @@ async fn of_order(
     let (order, changed_at) = seen.value;
     let order = owned(order, &caller, seen.index)?;
     let known = known_version(changed_at.map(|index| (order.version, index)), reader.resumes_within(seen.index));
-    Ok(respond(app, reader, OrderWatched { id, known, sent: None, watch: None }))
+    Ok(respond(app, reader, OrderWatched { id, known, sent: None, rows: vec![id.0] }))
 }
 
 /// Returns the log index of the last change of an order and of its last payment; `None` if it is no longer retained.
@@ -119,6 +120,7 @@ struct TicketWatched {
     /// The version that the reader has seen before the stream began.
     known: Option<u64>,
     sent: Option<TicketSent>,
+    rows: Vec<Id>,
 }
 
 /// The values of a ticket that were sent last: its version, and those that change without a new one.
@@ -130,8 +132,17 @@ struct TicketSent {
 }
 
 impl Watched for TicketWatched {
+    fn trigger(&self) -> Trigger {
+        Trigger::Rows(self.rows.clone())
+    }
+
+    fn rest(&self, app: &App) -> Duration {
+        spread_rest(app)
+    }
+
     fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let Some(ticket) = visible_ticket(state, self.id, self.caller.as_ref())? else { return Ok(Vec::new()) };
+        self.rows = rows_of_ticket(self.id, &ticket).collect();
         let held_until_ms = query::held_until_ms(state, &ticket)?;
         let now = TicketSent { version: ticket.version, waiting: ticket.waiting, held_until_ms };
         let before = self.sent.replace(now);
@@ -149,7 +160,7 @@ struct OrderWatched {
     /// The version that the reader has seen before the stream began.
     known: Option<u64>,
     sent: Option<OrderSent>,
-    watch: Option<RowWatch>,
+    rows: Vec<Id>,
 }
 
 /// The values of an order that were sent last: its version, and what its last payment changes without a new one.
@@ -162,15 +173,14 @@ struct OrderSent {
 }
 
 impl Watched for OrderWatched {
-    fn take_watch(&mut self) -> Option<RowWatch> {
-        self.watch.take()
+    fn trigger(&self) -> Trigger {
+        Trigger::Rows(self.rows.clone())
     }
 
     fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let Some(order) = query::order(state, self.id)? else { return Ok(Vec::new()) };
-        // The end of a session changes its user.
         let rows = [self.id.0, order.user.0].into_iter().chain(order.payments.last().map(|payment| payment.0));
-        self.watch = Some(state.store().watch(rows));
+        self.rows = rows.collect();
         let (action_url, refund) =
             last_payment(state, &order)?.map_or((None, None), |payment| (payment.action_url, payment.refund));
         let now = Some(OrderSent { version: order.version, action_url, refund });

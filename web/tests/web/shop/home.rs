@@ -33,6 +33,8 @@ async fn events_come_soonest_first_and_tickets_without_one_follow() {
     let first = first.has("from $45.00").has("Voucher 1.").has_not("Voucher 20.");
     let places = ["Sooner Night<", "Later Night<", "Voucher 1."].map(|text| first.html.find(text).unwrap());
     assert!(places.is_sorted(), "{places:?}");
+    let named = first.after("data-availability=\"/api/tickets/events?tickets=");
+    assert_eq!(named.split(',').count(), first.html.matches("data-ticket=").count());
 
     let next = first.after("rel=\"next\" href=\"");
     let second = browser.get(&next).await.is(200).has("Voucher 20.").has_not("Sooner Night").has_not("Voucher 1.");
