@@ -196,7 +196,7 @@ pub struct ShowView<'a> {
     /// The sections of the seating plan, in its order. Only `GET` of one show has them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sections: Option<Vec<Cow<'a, str>>>,
-    /// `false` if its production has no other date that buyers see. Only `GET` of one organised show has it.
+    /// `false` if buyers see no other date of its production, or of an open show's name. Only `GET` of one show has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub other_dates: Option<bool>,
     /// `false` if nobody resells a ticket for it. Only `GET` of one show has it.

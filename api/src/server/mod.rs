@@ -34,8 +34,8 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tower::ServiceExt;
-use tower_http::compression::CompressionLayer;
 use tower_http::compression::predicate::{DefaultPredicate, Predicate, SizeAbove};
+use tower_http::compression::{CompressionLayer, CompressionLevel};
 use tracing::{debug, warn};
 
 use crate::app::clock;
@@ -51,6 +51,8 @@ const HEAD_BYTES_MAX: usize = 32 << 10;
 /// Minimum size of a response that is compressed, in bytes. Compressing a response that fits into one packet gains
 /// nothing.
 const COMPRESSED_BYTES_MIN: u16 = 1_400;
+/// The fastest level of gzip that builds its own Huffman codes. Level 1 does not, and makes much larger responses.
+const GZIP_LEVEL: CompressionLevel = CompressionLevel::Precise(2);
 /// Maximum number of requests in progress on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 100;
 /// The timeout for a TLS handshake.
@@ -141,7 +143,7 @@ pub fn compressing(router: Router) -> Router {
     let is_untagged =
         |_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions| !headers.contains_key(header::ETAG);
     let predicate = DefaultPredicate::new().and(SizeAbove::new(COMPRESSED_BYTES_MIN)).and(is_untagged);
-    router.layer(CompressionLayer::new().gzip(true).compress_when(predicate))
+    router.layer(CompressionLayer::new().gzip(true).quality(GZIP_LEVEL).compress_when(predicate))
 }
 
 /// Does the same as [`serve_within`] only for members of the cluster, which present a client certificate. Each request

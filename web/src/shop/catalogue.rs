@@ -1,22 +1,27 @@
 //! All shows that the front page can list. Counts, filters and the dates of a production are exact because they come
-//! from the whole list. A short list is read for each page; a long one is cached, so that it is read once for all
-//! visitors.
+//! from the whole list. A short list is always current: visitors share its reads, and it is not read again while the
+//! ledger stays the same. A long one is cached.
 
 use std::collections::{BTreeSet, HashMap};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::show_times::lasts_several_days;
+use tokio::time::Instant;
 
-use crate::client::api::Api;
+use crate::client::api::{Api, query};
 use crate::client::error::PageError;
 use crate::ui::cache::Cached;
 use crate::ui::views::{SeatExt, Show, ShowList};
+use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
 /// Pages of 100 shows that a list has at most. The front page says if there are more.
 const PAGES_MAX: usize = 200;
+/// How long a list serves while the ledger stays the same. Sales also start and end by the clock.
+const UNCHANGED_LIFETIME: Duration = Duration::from_millis(100);
 
 /// A show, with what the filters compare.
 pub struct Entry {
@@ -63,23 +68,64 @@ pub struct Catalogue {
     pub paused: bool,
 }
 
+/// The latest list of all shows.
+#[derive(Default)]
+struct Latest(Mutex<Option<Dated>>);
+
+/// A list, with the log index and the time before it was read.
+struct Dated {
+    index: u64,
+    at: Instant,
+    catalogue: Arc<Catalogue>,
+}
+
+impl Latest {
+    fn dated(&self) -> MutexGuard<'_, Option<Dated>> {
+        self.0.lock().expect("no panic while the list is locked")
+    }
+
+    /// Returns the list if it includes the entry `index`.
+    fn including(&self, index: u64) -> Option<Arc<Catalogue>> {
+        let is_current = |dated: &&Dated| index <= dated.index && dated.at.elapsed() < UNCHANGED_LIFETIME;
+        self.dated().as_ref().filter(is_current).map(|dated| dated.catalogue.clone())
+    }
+}
+
 impl Catalogue {
-    /// Returns the shows that the API finds for `search`. `None` in a cluster without shows. `public` is an anonymous
-    /// client.
-    pub async fn of(
-        api: &Api,
-        public: &Api,
-        cache: &Cached<Catalogue>,
-        search: &[(&str, &str)],
-    ) -> Result<Option<Arc<Catalogue>>, PageError> {
-        let is_shared = search.iter().all(|(_, value)| value.is_empty());
-        if let Some(cached) = cache.current().filter(|_| is_shared) {
-            return Ok(Some(cached));
+    /// Returns the shows that the API finds for `search`. `None` in a cluster without shows.
+    pub async fn of(visit: &Visit, search: &[(&str, &str)]) -> Result<Option<Arc<Catalogue>>, PageError> {
+        let key = query(search);
+        let found = if key.is_empty() {
+            if let Some(cached) = visit.pages.cache::<Cached<Catalogue>>().current() {
+                return Ok(Some(cached));
+            }
+            visit.shared(&key, Catalogue::all(visit)).await?
+        } else {
+            visit.shared(&key, Catalogue::found(&visit.public_api(), search)).await?
+        };
+        Ok(Option::clone(&found))
+    }
+
+    async fn all(visit: &Visit) -> Result<Option<Arc<Catalogue>>, PageError> {
+        let api = visit.public_api();
+        let latest = visit.pages.cache::<Latest>();
+        let index = visit.sharing_index().await;
+        if let Some(unchanged) = index.and_then(|index| latest.including(index)) {
+            return Ok(Some(unchanged));
         }
+        let at = Instant::now();
+        let Some(first) = page(&api, &[], "").await? else { return Ok(None) };
+        if first.next.is_some() {
+            let cache = visit.pages.cache::<Cached<Catalogue>>();
+            return cache.get(|_| Catalogue::complete(&api, &[], first)).await.map(Some);
+        }
+        let catalogue = Arc::new(Catalogue::complete(&api, &[], first).await?);
+        *latest.dated() = index.map(|index| Dated { index, at, catalogue: catalogue.clone() });
+        Ok(Some(catalogue))
+    }
+
+    async fn found(api: &Api, search: &[(&str, &str)]) -> Result<Option<Arc<Catalogue>>, PageError> {
         let Some(first) = page(api, search, "").await? else { return Ok(None) };
-        if is_shared && first.next.is_some() {
-            return cache.get(|_| Catalogue::complete(public, search, first)).await.map(Some);
-        }
         Ok(Some(Arc::new(Catalogue::complete(api, search, first).await?)))
     }
 

@@ -190,8 +190,7 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
         return tickets(visit, search, &search.show).await;
     }
     search.check_days()?;
-    let (public, cache) = (visit.public_api(), &visit.pages.cache::<Cached<Catalogue>>());
-    let Some(catalogue) = Catalogue::of(&visit.api, &public, cache, &search.terms()).await? else {
+    let Some(catalogue) = Catalogue::of(visit, &search.terms()).await? else {
         return derived(visit, search).await;
     };
     let [city, from, until] = search.when_and_where().map(|(_, value)| value);

@@ -39,7 +39,7 @@ async fn stock(visit: &Visit, of: &Ticket) -> Option<Arc<Stock>> {
     if show.is_organised() {
         return None;
     }
-    visit.pages.cache::<StockCache>().get(visit.public_api(), &show).await.ok()
+    visit.pages.cache::<StockCache>().get(visit, &show).await.ok()
 }
 
 /// Returns how far a ticket is from another one. Seats of another section are compared by their price alone.

@@ -8,7 +8,6 @@ use holdfast_api::model::organisers::SellerView;
 use super::catalogue::Catalogue;
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
-use crate::ui::cache::Cached;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::Card;
 use crate::ui::visit::Visit;
@@ -31,8 +30,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     // `me` would be the visitor's private profile.
     let id = id.parse::<holdfast_ledger::id::UserId>().map_err(|_| PageError::no_page())?.to_string();
     let seller = read_or_stale(&visit.api, &format!("/api/organisers/{}", encoded(&id)), &[]).await?.json()?;
-    let (public, cache) = (visit.public_api(), visit.pages.cache::<Cached<Catalogue>>());
-    let catalogue = Catalogue::of(&visit.api, &public, &cache, &[("organiser", &id)]).await?;
+    let catalogue = Catalogue::of(&visit, &[("organiser", &id)]).await?;
     let catalogue = catalogue.ok_or_else(PageError::no_page)?;
     let productions = catalogue.productions("", "", "");
     ok(&OrganiserPage {

@@ -21,6 +21,7 @@ pub mod reminders;
 mod rights;
 pub mod routes;
 pub mod script_texts;
+mod shared_reads;
 pub mod state;
 pub mod steps;
 pub mod ticket_actions;

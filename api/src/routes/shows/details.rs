@@ -110,16 +110,16 @@ impl Detailed {
         view
     }
 
-    /// Returns whether it may have other dates, if it is organised, and whether it may have resale offers.
-    fn related(&self, state: &Ledger) -> Result<(Option<bool>, bool), StoreError> {
+    /// Returns whether it may have other dates, and whether it may have resale offers.
+    fn related(&self, state: &Ledger) -> Result<(bool, bool), StoreError> {
         let StockedShow { id, show, .. } = &self.stocked;
-        let dates = query::dates_of_production(state, show, 0, None, DATES_CHECKED_MAX)?;
+        let dates = match show.organiser {
+            Some(_) => query::dates_of_production(state, show, 0, None, DATES_CHECKED_MAX)?,
+            None => query::shows_named(state, &show.details.name, None, None, DATES_CHECKED_MAX)?,
+        };
         let has_dates = dates.rows.iter().any(|(other, date)| other != id && date.status != ShowStatus::Draft);
         let offers = query::resale_offers(state, *id, self.now_ms, None, 1)?;
-        Ok((
-            show.organiser.map(|_| has_dates || dates.next.is_some()),
-            !offers.rows.is_empty() || offers.next.is_some(),
-        ))
+        Ok((has_dates || dates.next.is_some(), !offers.rows.is_empty() || offers.next.is_some()))
     }
 
     /// Returns a view's JSON and its entity tag. The stock changes without a new version.
@@ -153,7 +153,8 @@ pub async fn show(
     let seen = found(app.read(freshness, find).await?)?;
     let ((other_dates, resale_offers), detailed) = seen.value;
     let sections = app.sections.of(&app.node, id, detailed.stocked.show.segments).await?;
-    let mut view = ShowView { other_dates, resale_offers: Some(resale_offers), ..detailed.view(code) };
+    let mut view =
+        ShowView { other_dates: Some(other_dates), resale_offers: Some(resale_offers), ..detailed.view(code) };
     view.sections = Some(sections.names().into_iter().map(Into::into).collect());
     let (shown, tag) = detailed.tagged(&view);
     if let Some(response) = tag.not_modified(&headers, seen.index) {

@@ -3,9 +3,12 @@
 //! A code comes from a link, or from the field on the show's page. A cookie for the show's pages keeps a valid one, so it
 //! outlives the seat map, a sign-in and the waiting room. The links to other dates carry it.
 
+use std::sync::Arc;
+
 use axum::extract::Query;
 use holdfast_api::model::prices::PriceClosed;
 use holdfast_language::t;
+use holdfast_ledger::entities::Permission;
 use http::{HeaderValue, StatusCode, Uri};
 use percent_encoding::percent_decode_str;
 
@@ -71,7 +74,7 @@ impl BuyersShow {
         let is_limited = matches!(&with_code, Some(Err(error)) if error.status == StatusCode::TOO_MANY_REQUESTS);
         let mut show: Show = match with_code {
             Some(response) if !is_limited => response?.json()?,
-            _ => Show::read(&visit.api, id).await?,
+            _ => without_code(visit, id).await?,
         };
         hide_closed(&mut show);
         open_presale(&mut show);
@@ -96,6 +99,19 @@ impl BuyersShow {
         remember(visit, &show, &code.valid);
         Ok(BuyersShow { show, code })
     }
+}
+
+/// Reads a show without a code. It is the same for all visitors but its organiser's staff, who also see a draft.
+async fn without_code(visit: &Visit, id: &str) -> Result<Show, PageError> {
+    if visit.method.is_safe() {
+        let is_staff = |show: &Show| show.organiser_id.as_ref().is_some_and(|it| visit.may(it, Permission::View));
+        match visit.shared(id, Show::read(&visit.public_api(), id)).await {
+            Ok(show) if !is_staff(&show) => return Ok(Arc::unwrap_or_clone(show)),
+            Err(error) if error.status != StatusCode::NOT_FOUND || visit.is_anonymous() => return Err(error),
+            _ => {}
+        }
+    }
+    Show::read(&visit.api, id).await
 }
 
 /// Returns whether the code with which a show was read opens a price or gives a discount.

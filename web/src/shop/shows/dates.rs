@@ -1,5 +1,7 @@
 //! The coming dates of a show: those of its production, or for an open show the open ones of the same name.
 
+use std::sync::Arc;
+
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
@@ -8,7 +10,7 @@ use http::Uri;
 use serde::Deserialize;
 
 use super::code::{BuyersShow, CODE, opened_by};
-use crate::client::api::query;
+use crate::client::api::{ApiResponse, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::{Card, Show};
@@ -30,7 +32,12 @@ pub async fn coming(
         false => ("/api/shows".to_string(), show.name.as_str()),
     };
     let asked = query(&[("name", name), ("from", now.as_str()), ("limit", limit), ("cursor", cursor)]);
-    let response = visit.api.get(format!("{list}{asked}")).uncounted().send().await?;
+    let path = format!("{list}{asked}");
+    // Only its organiser's staff see a draft.
+    let response: Arc<ApiResponse> = match show.is_draft() {
+        true => visit.api.get(path).uncounted().send().await?.into(),
+        false => visit.shared_response(&path).await?,
+    };
     let mut dates: Vec<Show> = response.json()?;
     let is_listed = |date: &Show| !(date.is_deserted() || date.is_draft() || date.is_cancelled());
     dates.retain(|date| date.production_id == show.production_id && is_listed(date));

@@ -29,7 +29,7 @@ impl BestSeats {
         let quantity = quantity.to_string();
         let pairs = [("quantity", quantity.as_str()), ("code", code)];
         let path = format!("/api/shows/{}/offers{}", show.id, query(&pairs));
-        visit.api.get(path).uncounted().json().await.unwrap_or_default()
+        visit.shared_response(&path).await.and_then(|response| response.json()).unwrap_or_default()
     }
 }
 

@@ -54,7 +54,7 @@ impl OpenShow {
             heading: Heading::of(visit, show, "").await,
             seat: show.as_seat(),
             currency: show.currency.clone(),
-            stock: visit.pages.cache::<StockCache>().get(visit.public_api(), show).await?,
+            stock: visit.pages.cache::<StockCache>().get(visit, show).await?,
             free: show.counts.free.0,
             held: HeldTickets::default(),
         };

@@ -66,7 +66,7 @@ async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, Page
     let mut map = if show.is_organised() {
         SeatMap::of_plan(visit, &show, view).await?
     } else {
-        let stock = visit.pages.cache::<StockCache>().get(visit.public_api(), &show).await?;
+        let stock = visit.pages.cache::<StockCache>().get(visit, &show).await?;
         SeatMap::of_tickets(&show, stock.untaken().into_iter().filter(|ticket| !visit.is(&ticket.user_id)), view)?
     };
 

@@ -1,5 +1,5 @@
-//! The stock of open shows. A small one is read for each page. A large one is cached, so that its page costs the same
-//! at any size.
+//! The stock of open shows. A small one is read for each round of visitors. A large one is cached, so that its page
+//! costs the same at any size.
 
 use std::sync::Arc;
 
@@ -8,8 +8,9 @@ use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::cache::KeyedCache;
 use crate::ui::views::Show;
+use crate::ui::visit::Visit;
 
-/// The most free tickets that are read for each page: one response of the API.
+/// The most free tickets that are not cached: one response of the API.
 const UNCACHED_MAX: u64 = 100;
 /// Pages of 100 tickets that a stock has at most, the cheapest first.
 const PAGES_MAX: usize = 1_000;
@@ -21,10 +22,11 @@ const SHOWS_MAX: usize = 32;
 pub struct StockCache(KeyedCache<Stock, SHOWS_MAX>);
 
 impl StockCache {
-    /// Returns the stock of a show that has just been read. `api` is an anonymous client.
-    pub async fn get(&self, api: Api, show: &Show) -> Result<Arc<Stock>, PageError> {
+    /// Returns the stock of a show that has just been read.
+    pub async fn get(&self, visit: &Visit, show: &Show) -> Result<Arc<Stock>, PageError> {
+        let api = visit.public_api();
         if show.counts.free.0 <= UNCACHED_MAX {
-            return read(api, &show.id).await.map(Arc::new);
+            return visit.shared(&show.id, read(api, &show.id)).await;
         }
         self.0.entry(&show.id).get(|_| read(api, &show.id)).await
     }

@@ -2,6 +2,7 @@
 
 mod basics;
 mod contacts;
+mod crowds;
 mod forms;
 mod lagging;
 mod languages;
