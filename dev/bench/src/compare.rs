@@ -20,7 +20,7 @@ use crate::Outcome;
 use crate::load::{Measured, Turn};
 use crate::machine::{WorkDir, processors, whole_path};
 use crate::report::{Results, Round, Series, median, table};
-use crate::systems::{Lane, Systems};
+use crate::systems::{Lane, PAIR, Systems};
 use crate::work::{Work, hall_pairs};
 
 /// Pieces for each second of a system's first turn, which is not counted. It shows how many tickets the next one needs.
@@ -54,9 +54,12 @@ pub struct CompareArgs {
     /// Numbers of clients that each system tries
     #[arg(long, default_value = "16,64,256", value_name = "N", value_delimiter = ',', value_parser = value_parser!(u16).range(1..=256))]
     clients: Vec<u16>,
-    /// Measure only this work, such as standing,adjacent
+    /// Measure only this work, such as standing,adjacent. Locks are measured at both rates
     #[arg(long, value_name = "WORK", value_delimiter = ',', conflicts_with = "write")]
     only: Vec<Work>,
+    /// Measure only three nodes of Holdfast and the replicated PostgreSQL without HTTP
+    #[arg(long, conflicts_with = "write")]
+    pair: bool,
     /// Directory for the data, on a disk; it is removed afterwards
     #[arg(long, default_value = "/var/tmp", value_name = "DIR")]
     dir: PathBuf,
@@ -70,9 +73,9 @@ pub struct CompareArgs {
 
 pub async fn run(mut args: CompareArgs) -> Outcome<()> {
     args.holdfast = whole_path("--holdfast", &args.holdfast)?;
-    // Its rate is derived from that of the locks.
-    if args.only.contains(&Work::HalfRate) {
-        args.only.push(Work::Lock);
+    // The rate of one is derived from that of the other.
+    if args.only.iter().any(|work| matches!(work, Work::Lock | Work::HalfRate)) {
+        args.only.extend([Work::Lock, Work::HalfRate]);
     }
     // A page without markers is noticed before the run, not after it.
     let page = args.write.as_deref().map(|path| Page::open(path, "make bench")).transpose()?;
@@ -127,7 +130,8 @@ struct Comparison<'a> {
 impl Comparison<'_> {
     /// Measures all systems with one kind of work.
     async fn measure(&mut self, work: Work) -> Outcome<()> {
-        let lanes: Vec<Lane> = self.systems.lanes().into_iter().filter(|lane| lane.does(work)).collect();
+        let mut lanes = if self.args.pair { PAIR.to_vec() } else { self.systems.lanes() };
+        lanes.retain(|lane| lane.does(work));
         // At half of the rate, one request in a thousand has to be told apart.
         let is_long = matches!(work, Work::Lock | Work::HalfRate);
         let duration = Duration::from_millis(self.args.turn_ms.into()) / if is_long { 1 } else { 2 };
@@ -174,10 +178,16 @@ impl Comparison<'_> {
         median(rounds.iter().map(|round| round.per_second))
     }
 
+    /// Returns half of the highest rate of the slower system of the [`PAIR`], or of this system if it is slower still.
+    fn half_rate(&self, lane: Lane) -> f64 {
+        let rates = PAIR.into_iter().chain([lane]).map(|lane| self.median_rate(Work::Lock, lane));
+        rates.fold(f64::INFINITY, f64::min) / 2.0
+    }
+
     /// Gives one system a turn on an idle machine.
     async fn turn(&mut self, lane: Lane, work: Work, clients: usize, duration: Duration) -> Outcome<Measured> {
         let seconds = duration.as_secs_f64();
-        let rate = (work == Work::HalfRate).then(|| self.median_rate(Work::Lock, lane) / 2.0);
+        let rate = (work == Work::HalfRate).then(|| self.half_rate(lane));
         let pieces = match (rate, self.rates.get(&(work, lane))) {
             _ if !work.takes_tickets() => usize::MAX,
             _ if work == Work::Adjacent => hall_pairs(seconds),

@@ -28,7 +28,7 @@ const HALL_FILLED: f64 = 0.9;
 pub enum Work {
     /// Locks a free ticket at its price for 15 minutes, and records the order.
     Lock,
-    /// The same at half of the highest rate, at fixed times.
+    /// The same at fixed times, at half of the highest rate that both three nodes and the replicated PostgreSQL reach.
     HalfRate,
     /// Asks for the one ticket that everybody wants. The first buyer gets it.
     Hot,

@@ -42,6 +42,7 @@ fn all_systems_record_what_they_acknowledge() {
         assert!(systems(series, work).contains("Holdfast, 3 nodes"), "{work}");
     }
     let page = fs::read_to_string(&page).expect("the page");
+    assert!(page.contains("At the same rate, their median is "), "{page}");
     assert!(locking.iter().all(|system| page.contains(&format!("| {system} | "))), "{page}");
 }
 

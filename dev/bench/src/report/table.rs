@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::cells::grouped;
 use super::{Results, Series, median, range};
-use crate::systems::Lane;
+use crate::systems::{Lane, PAIR};
 use crate::work::Work;
 
 /// Returns all tables of a run.
@@ -65,6 +65,13 @@ fn one(results: &Results, work: Work) -> String {
     }
     if let Some(ours) = results.find(work, Lane::Holdfast(3)) {
         text += &remark(results, work, ours);
+    }
+    if work == Work::HalfRate
+        && let [Some(ours), Some(theirs)] = PAIR.map(|lane| results.find(work, lane))
+    {
+        let medians = ours.rounds.iter().zip(&theirs.rounds).map(|(own, other)| own.p50_us / other.p50_us);
+        let medians = ratio(&medians.collect::<Vec<_>>());
+        text += &format!("At the same rate, their median is {medians} times that of the replicated PostgreSQL.\n");
     }
     text
 }
@@ -137,6 +144,19 @@ mod tests {
         assert!(text.contains("p99 is 52 and p99.9 is 565 times as long as one fdatasync"), "{text}");
         assert!(text.contains("serve 1.60 times as many losing buyers as linearizable reads"), "{text}");
         assert!(!text.contains("### A page of 20 tickets\n"), "work that nobody did has no table");
+    }
+
+    #[test]
+    fn medians_at_half_load_are_compared_round_by_round() {
+        let mut results = sample();
+        let ours = results.find(Work::HalfRate, Lane::Holdfast(3)).unwrap();
+        let mut theirs = Series { lane: Lane::Replicated, ..ours.clone() };
+        for (round, p50_us) in theirs.rounds.iter_mut().zip([500.0, 1_000.0, 750.0]) {
+            round.p50_us = p50_us;
+        }
+        results.series.push(theirs);
+        let text = all(&results);
+        assert!(text.contains("their median is 2.00 (1.50 to 3.00) times that of the replicated"), "{text}");
     }
 
     #[test]

@@ -27,6 +27,8 @@ use shop::Shop;
 pub const CLIENTS: usize = 64;
 /// The sizes of Holdfast's clusters.
 pub const NODES: [usize; 2] = [1, 3];
+/// The two systems whose latencies are compared at the same rate.
+pub const PAIR: [Lane; 2] = [Lane::Holdfast(3), Lane::Replicated];
 
 /// One system, as it is used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
