@@ -66,6 +66,14 @@ pub struct Quota {
     pub window_s: u32,
 }
 
+impl Quota {
+    /// Returns the quota with the higher rate. Of equal rates, it is the one that allows more requests at once.
+    fn higher(self, other: Quota) -> Quota {
+        let weight = |one: Quota, two: Quota| (u64::from(one.requests) * u64::from(two.window_s.max(1)), one.requests);
+        if weight(self, other) > weight(other, self) { self } else { other }
+    }
+}
+
 /// The limits of each kind.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RateLimits {
@@ -73,7 +81,7 @@ pub struct RateLimits {
     pub per_address: Quota,
     /// Writes of one account.
     pub per_account: Quota,
-    /// Replaces both of the above for the staff and keys of approved organisers, unless they are higher.
+    /// Replaces both of the above for the staff and keys of approved organisers, unless their rate is higher.
     pub approved: Quota,
     /// Sign-ups, sign-ins and requests for emails of one address.
     pub credentials: Quota,
@@ -216,7 +224,7 @@ pub struct Limiter {
 
 impl Limiter {
     pub fn new(limits: RateLimits) -> Limiter {
-        let raised = |usual: Quota| if usual.requests > limits.approved.requests { usual } else { limits.approved };
+        let raised = |usual: Quota| usual.higher(limits.approved);
         Limiter {
             started: Instant::now(),
             keys: RandomState::new(),

@@ -158,6 +158,18 @@ async fn an_approved_organiser_has_larger_budgets_and_ends_holds_beyond_them() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_approved_organiser_has_the_quota_with_the_higher_rate() {
+    let world = World::fresh().await;
+    let short = Quota { requests: 50, window_s: 60 };
+    for (per_account, approved) in [(short, hourly(100)), (hourly(100), short)] {
+        let limits = RateLimits { per_account, approved, ..RateLimits::default() };
+        let (show, mut server) = with_a_server(&world, limits, true).await;
+        let held = server.post(&show.path("/issue"), json!({"quantity": 1, "hold": true})).await.is(201);
+        assert_eq!(held.header("ratelimit-policy"), "\"account\";q=50;w=60");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn neither_retries_nor_an_approved_organisers_tickets_count_as_emails() {
     let world = World::fresh().await;
     let quotas = VisitorQuotas { emails_per_address_max: Some(2), ..VisitorQuotas::default() };
