@@ -51,6 +51,7 @@ pub struct WholeOrder<'a> {
     #[schema(required = false)]
     pub includes_tax: bool,
     /// While it is unpaid: one of the buyer's last orders that has expired, and that its open payment may still complete.
+    /// Absent if no lock of theirs has expired since their last purchase.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub pending_order_id: Option<OrderId>,

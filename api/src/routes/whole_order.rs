@@ -118,7 +118,9 @@ impl Parts {
 
 /// Returns an expired order that late money may still complete, if its buyer is about to pay for `order`.
 fn pending_order(state: &Ledger, order: &Order) -> Result<Option<OrderId>, StoreError> {
-    if order.status != OrderStatus::Created {
+    // Few buyers have let a lock expire since their last purchase, and their own row tells.
+    if order.status != OrderStatus::Created || query::user(state, order.user)?.is_none_or(|it| it.expiries_in_row == 0)
+    {
         return Ok(None);
     }
     for (id, other) in query::orders_of_user(state, order.user, None, RECENT_ORDERS)?.rows {
