@@ -13,6 +13,7 @@ use http::request::Parts;
 use http::{HeaderValue, StatusCode, Uri, header};
 use serde::Serialize;
 
+use crate::app::steps::Reach;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::{PageQuery, QueryOf, freshness};
 use crate::wire::error::ApiError;
@@ -26,7 +27,7 @@ pub const LONG_PAGE_ROWS_MAX: usize = 1_000;
 const WHOLE_ROWS_MAX: usize = LONG_PAGE_ROWS_MAX;
 /// The maximum number of index pages that are read for one response. A page has few rows if the filter excludes most of
 /// them, such as tickets whose events have begun.
-const PAGES_MAX: usize = 25;
+pub const PAGES_MAX: usize = 25;
 
 /// The requested page of a list.
 pub struct Paging {
@@ -130,6 +131,26 @@ impl Paging {
             seen.value.next = more.next;
         }
         Ok(seen)
+    }
+
+    /// Reads what [`Paging::read`] does, but in [steps](crate::app::steps).
+    pub async fn search<T: Send>(
+        &self,
+        app: &App,
+        find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
+    ) -> Result<Reading<Page<T>>, ApiError> {
+        let reach = Reach { after: self.after.as_ref(), rows_max: self.limit.min(PAGE_ROWS_MAX), pages_max: 1 };
+        app.search(self.freshness, reach, find).await
+    }
+
+    /// Reads what [`Paging::read_long`] does, but in [steps](crate::app::steps).
+    pub async fn search_long<T: Send>(
+        &self,
+        app: &App,
+        find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
+    ) -> Result<Reading<Page<T>>, ApiError> {
+        let rows_max = if self.is_whole { WHOLE_ROWS_MAX } else { self.limit };
+        app.search(self.freshness, Reach { after: self.after.as_ref(), rows_max, pages_max: PAGES_MAX }, find).await
     }
 
     /// Returns the response: `view` of each row, and the URL of the next page.

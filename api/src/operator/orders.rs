@@ -149,7 +149,7 @@ async fn with_part(app: &App, listing: &Paging, part: &str, wanted: Wanted) -> R
         page.rows.retain(|(_, order)| wanted.has(order));
         Ok(page)
     };
-    let seen = listing.read_long(app, find).await?;
+    let seen = listing.search_long(app, find).await?;
     Ok(respond_page(app, listing, &seen).await)
 }
 
@@ -175,7 +175,7 @@ async fn list(
         };
         find(state, Wanted { status, id }, after, limit)
     };
-    let seen = listing.read(app, find).await?;
+    let seen = listing.search(app, find).await?;
     Ok(respond_page(app, listing, &seen).await)
 }
 

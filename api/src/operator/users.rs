@@ -101,7 +101,7 @@ async fn with_part(app: &App, listing: &Paging, part: &str) -> Result<Response, 
     let part = nfc(part);
     let search = query::EmailPart { part: &part, shown: email::shown };
     let find = |state: &Ledger, after: Option<&Cursor>, limit| query::users_by_email_part(state, search, after, limit);
-    let seen = listing.read_long(app, find).await?;
+    let seen = listing.search_long(app, find).await?;
     Ok(listing.respond(&seen, |(id, user, personal)| AccountView::new(*id, user, Some(personal))))
 }
 

@@ -119,7 +119,7 @@ async fn bookings(
         let rows = rows.into_iter().map(|(order, booking)| view(state, order, booking));
         Ok(Page { rows: rows.collect::<Result<_, StoreError>>()?, next })
     };
-    let seen = listing.read(&app, read).await?;
+    let seen = listing.search(&app, read).await?;
     Ok(listing.respond(&seen, |view| view))
 }
 

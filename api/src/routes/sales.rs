@@ -85,7 +85,7 @@ impl StatementLine {
 )]
 async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let seller = acting::workplace(&app, &caller, Permission::Sales, listing.freshness).await?;
-    let seen = listing.read(&app, |state, after, limit| statement(state, seller, after, limit)).await?;
+    let seen = listing.search(&app, |state, after, limit| statement(state, seller, after, limit)).await?;
     Ok(listing.respond(&seen, StatementLine::view))
 }
 

@@ -1,7 +1,7 @@
 //! Queries about doors: their gates, counts, guest lists and conflicts.
 
 use super::answers::ticket_answers;
-use super::pages::{Cursor, List, Page, id_at_end, page};
+use super::pages::{Cursor, List, Page, id_at_end, page, step};
 use super::tickets::ticket_required;
 use super::{accounts, availability, productions, seating, shows, transfers};
 use crate::entities::{Admission, Answer, Conflict, Door, DoorCounts, Gate, Order, Show, ShowStatus, Ticket, User};
@@ -102,7 +102,7 @@ pub fn guest_at_door<S: Read>(state: &State<S>, door: Door, id: TicketId) -> Res
     }))
 }
 
-/// Returns the sold tickets of a door, by holder. Each word of `search` must be a part of the holder's address
+/// Returns a step of a door's sold tickets, by holder. Each word of `search` must be a part of the holder's address
 /// or name, regardless of case and accents. A lookup reads each holder's own rows, and tickets only of those who match.
 pub fn guests<S: Read>(
     state: &State<S>,
@@ -120,7 +120,7 @@ pub fn guests<S: Read>(
         words.iter().all(|[word, other]| address.contains(word) || name.contains(word) || name.contains(other))
     };
     let (mut last, mut address, mut may_match) = (None, String::new(), true);
-    page(state, &list, after, limit, |key| {
+    step(state, &list, after, limit, |key| {
         let holder = UserId(keys::id_at(key, 2 * ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?);
         if !words.is_empty() && last.replace(holder) != Some(holder) {
             address =

@@ -1,12 +1,12 @@
 //! Finds users and their orders by any part of an email address.
 
 use super::orders::orders_of_user;
-use super::pages::{Cursor, List, Page, id_at_end, page};
+use super::pages::{Cursor, List, Page, id_at_end, step};
 use crate::email;
 use crate::entities::{Order, Personal, User};
 use crate::entry::accounts::email_index::{AddressKeys, SUFFIX_BYTES_MIN, search_prefixes};
 use crate::id::{ID_BYTES, OrderId, UserId};
-use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
+use crate::limits::{PAGE_ROWS_MAX, STEP_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Order as Direction, Read, StoreError};
@@ -25,9 +25,9 @@ pub struct EmailPart<'a> {
 
 type Found = (UserId, User, Personal);
 
-/// Returns the accounts and guests whose address has the part, each once, in no useful order.
+/// Returns a step of the accounts and guests whose address has the part, each once, in no useful order.
 ///
-/// Without the index, and for a part of one or two bytes, the pages pass over all users. The result is the same.
+/// Without the index, and for a part of one or two bytes, the steps pass over all users. The result is the same.
 pub fn users_by_email_part<S: Read>(
     state: &State<S>,
     search: EmailPart,
@@ -40,7 +40,7 @@ pub fn users_by_email_part<S: Read>(
         |address: &str| has_part(address) || (address.contains(ACE_PREFIX) && has_part(&(search.shown)(address)));
     if part.len() < SUFFIX_BYTES_MIN || !state.emails_are_indexed() {
         let list = List { table: Table::Personal, prefix: &[], order: Direction::Descending };
-        return page(state, &list, after, limit, |key| found(state, list.table, key, |_, address| fits(address)));
+        return step(state, &list, after, limit, |key| found(state, list.table, key, |_, address| fits(address)));
     }
     // One cursor serves all ranges, because they are read in the order of their keys.
     let mut prefixes: Vec<_> = search_prefixes(&part).chain(search_prefixes(ACE_PREFIX)).collect();
@@ -54,13 +54,13 @@ pub fn users_by_email_part<S: Read>(
     let (mut rows, mut scanned) = (Vec::new(), 0);
     for prefix in &prefixes {
         let list = List { table: Table::UsersByEmailPart, prefix, order: Direction::Ascending };
-        if rows.len() == limit || scanned >= PAGE_SCAN_MAX {
+        if rows.len() == limit || scanned >= STEP_SCAN_MAX {
             match state.keys(list.table, prefix, 1)?.is_empty() {
                 true => continue,
                 false => return Ok(Page { rows, next: Some(Cursor::at(prefix)) }),
             }
         }
-        let more = page(state, &list, after, limit - rows.len(), |key| {
+        let more = step(state, &list, after, limit - rows.len(), |key| {
             scanned += 1;
             found(state, list.table, key, |user, address| {
                 fits(address) && first_key(user, address).is_some_and(|first| first == key)

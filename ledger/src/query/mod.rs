@@ -5,6 +5,9 @@
 //! [`PAGE_SCAN_MAX`](crate::limits::PAGE_SCAN_MAX) index rows, so that apply never waits for long. A page that stopped
 //! at the latter bound may have few rows or none, and still names the next page.
 //!
+//! The searches of staff return *steps*: pages that pass over only [`STEP_SCAN_MAX`](crate::limits::STEP_SCAN_MAX) index
+//! rows. Their caller reads many for one response, and lets apply run between them.
+//!
 //! Queries do not check permissions. The caller does.
 
 mod accounts;
@@ -117,7 +120,9 @@ pub use seating::{
 pub use seating::{best_seats, segment_stock, venue_picture};
 pub use services::{node_key, node_keys, progress, service_key, service_keys, webhooks};
 pub use show_jobs::{Stake, show_job, show_jobs, stakes};
-pub use show_orders::{buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_of_show};
+pub use show_orders::{
+    OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_of_show,
+};
 pub use shows::{
     ShowFilter, closed, has_section, is_section_word, organiser, picture, show, show_words, shows, shows_are_ready,
     shows_by_section, shows_named, shows_of_seller, shows_running,

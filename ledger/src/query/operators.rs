@@ -1,6 +1,6 @@
 //! Lists for operators: live locks, users, stuck payments, and the audit.
 
-use super::pages::{Cursor, List, Page, id_at_end, page};
+use super::pages::{Cursor, List, Page, id_at_end, page, step};
 use super::tickets::tickets_of_seller_where;
 use crate::email;
 use crate::entities::{AuditRow, Bootstrap, Holding, Order, Payment, Personal, Ticket, User};
@@ -26,7 +26,7 @@ pub fn locks_live<S: Read>(
     })
 }
 
-/// Returns the orders for which `is_wanted` returns true, newest first.
+/// Returns a step of the orders for which `is_wanted` returns true, newest first.
 pub fn orders<S: Read>(
     state: &State<S>,
     is_wanted: impl Fn(&Order) -> bool,
@@ -34,7 +34,7 @@ pub fn orders<S: Read>(
     limit: usize,
 ) -> Result<Page<(OrderId, Order)>, StoreError> {
     let list = List { table: Table::Orders, prefix: &[], order: Direction::Descending };
-    page(state, &list, after, limit, |key| {
+    step(state, &list, after, limit, |key| {
         let id = OrderId(id_at_end(list.table, key)?);
         let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
         Ok(is_wanted(&order).then_some((id, order)))

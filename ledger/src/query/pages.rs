@@ -6,7 +6,7 @@ use std::str::FromStr;
 use bytes::Bytes;
 
 use crate::id::Id;
-use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
+use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX, STEP_SCAN_MAX};
 use crate::state::State;
 use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
@@ -123,6 +123,28 @@ pub(super) fn page_between<S: Read, T>(
             return Ok(Page { rows, next: last.map(Cursor) });
         }
     }
+}
+
+/// Returns a page like [`page`], which passes over at most [`STEP_SCAN_MAX`] keys.
+pub(super) fn step<S: Read, T>(
+    state: &State<S>,
+    list: &List,
+    after: Option<&Cursor>,
+    limit: usize,
+    mut row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
+) -> Result<Page<T>, StoreError> {
+    let limit = limit.clamp(1, PAGE_ROWS_MAX);
+    let end = prefix_end(list.prefix);
+    // One more key shows whether there is a next step.
+    let keys = keys_beyond(state, list, (list.prefix, end.as_deref()), after.map(Cursor::key), STEP_SCAN_MAX + 1)?;
+    let mut rows = Vec::new();
+    for (at, key) in keys.iter().enumerate() {
+        if rows.len() == limit || at == STEP_SCAN_MAX {
+            return Ok(Page { rows, next: Some(Cursor::at(&keys[at - 1])) });
+        }
+        rows.extend(row(key)?);
+    }
+    Ok(Page { rows, next: None })
 }
 
 /// Returns the next `limit` keys of `list` beyond `last`. A made-up cursor does not reach outside the list.

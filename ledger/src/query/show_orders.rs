@@ -7,14 +7,14 @@
 use std::collections::BTreeSet;
 
 use super::answers::ticket_names;
-use super::pages::{Cursor, List, Page, id_at_end, page};
+use super::pages::{Cursor, List, Page, id_at_end, page, step};
 use crate::email;
 use crate::entities::{Order, Personal};
 use crate::entry::accounts::email_index::{SUFFIX_BYTES_MIN, search_prefixes};
 use crate::entry::box_office::buyer_names::{name_words, other_spelling, word_prefix};
 use crate::entry::box_office::external_ids::{external_id_key, external_id_prefix};
 use crate::id::{Id, OrderId, ShowId};
-use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
+use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX, STEP_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Order as Direction, Read, StoreError};
@@ -58,13 +58,13 @@ impl Term {
             || [&self.in_name, &self.respelled].iter().any(|words| !words.is_empty() && words.iter().all(begins_word))
     }
 
-    /// Returns orders among which are all of the show that fit, or `None` if the indexes have more than `max` rows.
+    /// Returns what the indexes have for the term, or `None` if that is more than `max` rows.
     fn candidates<S: Read>(
         &self,
         state: &State<S>,
         show: ShowId,
         max: usize,
-    ) -> Result<Option<BTreeSet<OrderId>>, StoreError> {
+    ) -> Result<Option<Candidates>, StoreError> {
         if self.is_unspaced {
             return Ok(None);
         }
@@ -84,16 +84,68 @@ impl Term {
                 return Ok(None);
             }
         }
-        if orders.len() + users.len() > max {
-            return Ok(None);
+        let is_rare = orders.len() + users.len() <= max;
+        Ok(is_rare.then(|| Candidates { orders: orders.into_iter().map(OrderId).collect(), users }))
+    }
+}
+
+/// Orders among which are all of a show that fit a term.
+struct Candidates {
+    orders: BTreeSet<OrderId>,
+    /// The users whose orders have yet to be added.
+    users: BTreeSet<Id>,
+}
+
+impl Candidates {
+    /// Adds the orders of as many users as one step allows. Returns `false` if the orders are too many.
+    fn add_orders<S: Read>(&mut self, state: &State<S>) -> Result<bool, StoreError> {
+        let mut scanned = 0;
+        while scanned < STEP_SCAN_MAX
+            && let Some(user) = self.users.pop_first()
+        {
+            let orders = state.ids_under(Table::OrdersByUser, user.as_bytes(), PAGE_SCAN_MAX + 1)?;
+            scanned += orders.len().max(1);
+            self.orders.extend(orders.into_iter().map(OrderId));
         }
-        for user in users {
-            orders.extend(state.ids_under(Table::OrdersByUser, user.as_bytes(), PAGE_SCAN_MAX + 1 - orders.len())?);
-            if orders.len() > PAGE_SCAN_MAX {
-                return Ok(None);
+        Ok(self.orders.len() <= PAGE_SCAN_MAX)
+    }
+}
+
+/// A search among the sold orders of a show. Each term must begin a word of the buyer's name or of a ticket's,
+/// regardless of case and accents, or be three or more characters of their address.
+pub struct OrderSearch {
+    show: ShowId,
+    terms: Vec<Term>,
+    /// How often a term was looked up in the indexes.
+    attempts: usize,
+    candidates: Option<Candidates>,
+}
+
+impl OrderSearch {
+    pub fn new(show: ShowId, search: &str) -> OrderSearch {
+        OrderSearch { show, terms: Term::all(search), attempts: 0, candidates: None }
+    }
+
+    /// Takes one step towards the candidates of the rarest term. Returns whether they are complete, or all terms are
+    /// common. A search that is not prepared has the same result, but passes over all orders of the show.
+    pub fn prepare<S: Read>(&mut self, state: &State<S>) -> Result<bool, StoreError> {
+        let count = self.terms.len();
+        if let Some(candidates) = &mut self.candidates {
+            if !candidates.add_orders(state)? {
+                self.candidates = None;
             }
+        } else if self.attempts < MATCHES_TRIED.len() * count && state.emails_are_indexed() {
+            let max = MATCHES_TRIED[self.attempts / count];
+            self.candidates = self.terms[self.attempts % count].candidates(state, self.show, max)?;
+            self.attempts += 1;
+        } else {
+            return Ok(true);
         }
-        Ok(Some(orders.into_iter().map(OrderId).collect()))
+        Ok(self.complete_candidates().is_some())
+    }
+
+    fn complete_candidates(&self) -> Option<&BTreeSet<OrderId>> {
+        self.candidates.as_ref().filter(|it| it.users.is_empty()).map(|it| &it.orders)
     }
 }
 
@@ -160,50 +212,37 @@ pub fn orders_by_reference<S: Read>(
     Ok(page)
 }
 
-/// Returns the sold orders of an organised show, the newest first. Each term of `search` must begin a word of the
-/// buyer's name or of a ticket's, regardless of case and accents, or be three or more characters of their address.
+/// Returns a step of the orders that a search finds, the newest first.
 pub fn orders_of_show<S: Read>(
     state: &State<S>,
-    show: ShowId,
-    search: &str,
+    search: &OrderSearch,
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(OrderId, Order)>, StoreError> {
-    let terms = Term::all(search);
+    let show = search.show;
     let has_questions = super::shows::show(state, show)?.is_some_and(|show| show.tagged.questions.is_some());
-    let Some(candidates) = candidates(state, show, &terms)? else {
+    let Some(candidates) = search.complete_candidates() else {
         let list = List { table: Table::OrdersByShow, prefix: show.as_bytes(), order: Direction::Descending };
-        return page(state, &list, after, limit, |key| {
-            found(state, show, OrderId(id_at_end(list.table, key)?), &terms, has_questions)
+        return step(state, &list, after, limit, |key| {
+            found(state, show, OrderId(id_at_end(list.table, key)?), &search.terms, has_questions)
         });
     };
-    let mut rows: Vec<(OrderId, Order)> = Vec::new();
+    let limit = limit.clamp(1, PAGE_ROWS_MAX);
     let key = |id: OrderId| keys::pair(show.0, id.0);
-    for id in candidates.into_iter().rev().filter(|id| after.is_none_or(|after| key(*id)[..] < *after.key())) {
-        let Some(row) = found(state, show, id, &terms, has_questions)? else { continue };
-        if rows.len() == limit.clamp(1, PAGE_ROWS_MAX) {
-            let next = rows.last().map(|(last, _)| Cursor::at(&key(*last)));
-            return Ok(Page { rows, next });
-        }
-        rows.push(row);
-    }
-    Ok(Page { rows, next: None })
-}
-
-/// Returns the candidates of the rarest term, or `None` if all are common.
-fn candidates<S: Read>(
-    state: &State<S>,
-    show: ShowId,
-    terms: &[Term],
-) -> Result<Option<BTreeSet<OrderId>>, StoreError> {
-    for max in MATCHES_TRIED.into_iter().filter(|_| state.emails_are_indexed()) {
-        for term in terms {
-            if let Some(orders) = term.candidates(state, show, max)? {
-                return Ok(Some(orders));
-            }
+    let mut rest = candidates.iter().rev().filter(|id| after.is_none_or(|after| key(**id)[..] < *after.key()));
+    let mut rows: Vec<(OrderId, Order)> = Vec::new();
+    // The order after which the next step begins. Candidates may be of other shows, so a full page ends at its last row.
+    let mut last = None;
+    for id in rest.by_ref().take(STEP_SCAN_MAX) {
+        let row = found(state, show, *id, &search.terms, has_questions)?;
+        if rows.len() < limit {
+            rows.extend(row);
+            last = Some(Cursor::at(&key(*id)));
+        } else if row.is_some() {
+            return Ok(Page { rows, next: last });
         }
     }
-    Ok(None)
+    Ok(Page { rows, next: rest.next().and(last) })
 }
 
 fn found<S: Read>(

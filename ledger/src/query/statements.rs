@@ -1,6 +1,6 @@
 //! The rows of sellers' statements. Money is that of the cluster's current provider.
 
-use super::pages::{Cursor, List, Page, page};
+use super::pages::{Cursor, List, Page, step};
 use super::tickets::ticket_required;
 use crate::entities::{Order, StatementKind, StatementRow, StatementSource};
 use crate::id::{OrderId, UserId};
@@ -27,7 +27,7 @@ pub struct StatementLine {
     pub event: Option<String>,
 }
 
-/// Returns a page of rows, seller by seller, each with the newest row first. With a filter it can be short, or empty.
+/// Returns a step of rows, seller by seller, each with the newest row first. With a filter it can be short, or empty.
 pub fn statement<S: Read>(
     state: &State<S>,
     filter: StatementFilter,
@@ -36,7 +36,7 @@ pub fn statement<S: Read>(
 ) -> Result<Page<StatementLine>, StoreError> {
     let (table, provider) = (Table::Statements, state.deployment()?.provider);
     let prefix = filter.seller.map_or(vec![provider as u8], |seller| keys::payee(provider, seller).to_vec());
-    page(state, &List { table, prefix: &prefix, order: Direction::Descending }, after, limit, |key| {
+    step(state, &List { table, prefix: &prefix, order: Direction::Descending }, after, limit, |key| {
         let row: StatementRow = state.row_required(table, key)?;
         let is_in_period = filter.period_ms.is_none_or(|(from_ms, until_ms)| (from_ms..until_ms).contains(&row.at_ms));
         if !is_in_period || filter.kind.is_some_and(|kind| kind != row.kind) {

@@ -2,9 +2,9 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::entities::{Order, Permission};
+use holdfast_ledger::entities::Permission;
 use holdfast_ledger::id::{OrderId, ShowId};
-use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_ledger::query::{self, Cursor, OrderSearch, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
@@ -13,7 +13,7 @@ use utoipa::IntoParams;
 
 use super::view::{Reader, ShowOrder, permitted, respond};
 use crate::app::{App, Ledger};
-use crate::extract::paging::LongListing;
+use crate::extract::paging::{LongListing, PAGES_MAX};
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, ThreePathTexts};
 use crate::model::held::HeldView;
@@ -53,7 +53,7 @@ pub async fn show_orders(
     caller: Caller,
     PathText(id): PathText,
     QueryOf(asked): QueryOf<ShowOrdersQuery>,
-    LongListing(listing): LongListing,
+    LongListing(mut listing): LongListing,
 ) -> Result<Response, ApiError> {
     let (show, typed) = (path_id(&id, "id")?, asked.q.as_deref().unwrap_or_default().trim());
     let only_due = match asked.repayment.as_deref() {
@@ -66,42 +66,62 @@ pub async fn show_orders(
         return Err(ApiError::bad_field("externalId", "ambiguous", "Give externalId without q and repayment"));
     }
     permitted(&app, &caller, show, Permission::FindOrders).await?;
-    // An address is stored with its domain in Punycode.
-    let search = holdfast_intake::email::read(typed).unwrap_or_else(|_| typed.to_string());
     let (number, reader) = (named_order(typed), Reader::new(show, &caller));
-    let find = |state: &Ledger, after: Option<&Cursor>, limit: usize| -> Result<Page<ShowOrder>, StoreError> {
-        let shown = |Page { rows, next }: Page<(OrderId, Order)>| {
-            let rows =
-                rows.into_iter().map(|row| ShowOrder::read(state, reader, row)).collect::<Result<_, StoreError>>()?;
-            Ok(Page { rows, next })
-        };
-        if let Some(external_id) = external_id {
-            return shown(query::orders_by_external_id(state, show, external_id, after, limit)?);
+    let named = listing.read_first(&app, |state| Named::read(state, reader, typed, number)).await?;
+    let is_reference = match named.value {
+        Named::Orders(rows) => {
+            let page = Page { rows, next: None };
+            return Ok(listing.respond_with_page(&page, named.index, |it| it.view(named.now_ms, named.extensions_max)));
         }
-        if is_external_id(state, show, typed)? {
-            return shown(query::orders_by_reference(state, show, (typed, number), after, limit)?);
-        }
-        if let Some(order) = number.map_or(Ok(None), |id| ShowOrder::find(state, reader, id))? {
-            return Ok(Page { rows: vec![order], next: None });
-        }
-        let mut at_seat = Vec::new();
-        for id in query::orders_at_seat(state, show, typed)? {
-            at_seat.extend(ShowOrder::find(state, reader, id)?);
-        }
-        if !at_seat.is_empty() {
-            return Ok(Page { rows: at_seat, next: None });
-        }
-        shown(match only_due {
-            true => query::repayments_due(state, show, after, limit)?,
-            false => query::orders_of_show(state, show, &search, after, limit)?,
-        })
+        Named::Reference => true,
+        Named::Nothing => false,
     };
-    let seen = listing.read_long(&app, find).await?;
+    // An address is stored with its domain in Punycode.
+    let words = holdfast_intake::email::read(typed).unwrap_or_else(|_| typed.to_string());
+    let mut search = OrderSearch::new(show, &words);
+    if !is_reference && !typed.is_empty() {
+        app.read_in_steps(PAGES_MAX, &mut |state: &Ledger| search.prepare(state)).await?;
+    }
+    let find = |state: &Ledger, after: Option<&Cursor>, limit: usize| -> Result<Page<ShowOrder>, StoreError> {
+        let Page { rows, next } = match external_id {
+            Some(external_id) => query::orders_by_external_id(state, show, external_id, after, limit)?,
+            None if is_reference => query::orders_by_reference(state, show, (typed, number), after, limit)?,
+            None if only_due => query::repayments_due(state, show, after, limit)?,
+            None => query::orders_of_show(state, &search, after, limit)?,
+        };
+        let rows = rows.into_iter().map(|row| ShowOrder::read(state, reader, row)).collect::<Result<_, _>>()?;
+        Ok(Page { rows, next })
+    };
+    let seen = listing.search_long(&app, find).await?;
     Ok(listing.respond(&seen, |order| order.view(seen.now_ms, seen.extensions_max)))
 }
 
-fn is_external_id(state: &Ledger, show: ShowId, typed: &str) -> Result<bool, StoreError> {
-    Ok(!typed.is_empty() && !query::orders_by_external_id(state, show, typed, None, 1)?.rows.is_empty())
+/// What a search names exactly.
+enum Named {
+    /// The external id of some orders.
+    Reference,
+    /// An order by its number, or those of a seat.
+    Orders(Vec<ShowOrder>),
+    Nothing,
+}
+
+impl Named {
+    fn read(state: &Ledger, reader: Reader, typed: &str, number: Option<OrderId>) -> Result<Named, StoreError> {
+        if typed.is_empty() {
+            return Ok(Named::Nothing);
+        }
+        if !query::orders_by_external_id(state, reader.show, typed, None, 1)?.rows.is_empty() {
+            return Ok(Named::Reference);
+        }
+        if let Some(order) = number.map_or(Ok(None), |id| ShowOrder::find(state, reader, id))? {
+            return Ok(Named::Orders(vec![order]));
+        }
+        let mut at_seat = Vec::new();
+        for id in query::orders_at_seat(state, reader.show, typed)? {
+            at_seat.extend(ShowOrder::find(state, reader, id)?);
+        }
+        Ok(if at_seat.is_empty() { Named::Nothing } else { Named::Orders(at_seat) })
+    }
 }
 
 /// `GET /api/shows/:id/orders/:orderId`: returns one order or hold of a show, as the list has it. For the show's staff.

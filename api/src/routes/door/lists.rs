@@ -8,7 +8,7 @@ use holdfast_events::order_number::order_id;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::id::{OrderId, ShowId, UserId};
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::limits::{EMAIL_BYTES_MAX, PAGE_ROWS_MAX};
+use holdfast_ledger::limits::EMAIL_BYTES_MAX;
 use holdfast_ledger::query::{self, Cursor, DoorGuest, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -20,6 +20,7 @@ use super::entry_window;
 use super::staff::{Credentials, Staff};
 use super::view::{DoorTicket, DoorTickets};
 use crate::app::signing_key::base64url_encode;
+use crate::app::steps::Reach;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::{LONG_PAGE_ROWS_MAX, LongListing, Paging};
 use crate::extract::{PageQuery, PathText, QueryOf};
@@ -116,8 +117,7 @@ pub async fn door(
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 
-/// Reads a guest list until the response is full. Each page is a separate read, so that applying entries is not
-/// delayed.
+/// Reads a guest list until the response is full.
 async fn collect<T: Send>(
     app: &App,
     listing: &Paging,
@@ -125,16 +125,7 @@ async fn collect<T: Send>(
     find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
 ) -> Result<Reading<Page<T>>, ApiError> {
     let rows_max = if paging.limit.is_some() { listing.limit } else { LONG_PAGE_ROWS_MAX };
-    let mut seen = app.read(Consistency::Stale, |state| find(state, listing.after.as_ref(), rows_max)).await?;
-    for _ in 1..PAGES_MAX {
-        let left = (rows_max - seen.value.rows.len()).min(PAGE_ROWS_MAX);
-        let Some(next) = seen.value.next.clone().filter(|_| left > 0) else { break };
-        tokio::task::yield_now().await;
-        let more = app.read(Consistency::Stale, |state| find(state, Some(&next), left)).await?.value;
-        seen.value.rows.extend(more.rows);
-        seen.value.next = more.next;
-    }
-    Ok(seen)
+    app.search(Consistency::Stale, Reach { after: listing.after.as_ref(), rows_max, pages_max: PAGES_MAX }, find).await
 }
 
 /// `GET /api/shows/:id/door-list`: returns the ticket, order and issue of every valid code, for scanning offline. It

@@ -20,6 +20,7 @@ use http::{HeaderMap, header};
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
+use crate::app::steps::Reach;
 use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
 use crate::extract::roles::OperatorReader;
@@ -76,7 +77,7 @@ pub async fn seller_statement(
     if format.wants_file(&headers) {
         return Ok(rows.file(app));
     }
-    let seen = listing.read(&app, |state, after, limit| rows.read(state, after, limit)).await?;
+    let seen = listing.search(&app, |state, after, limit| rows.read(state, after, limit)).await?;
     Ok(listing.respond(&seen, |row| row))
 }
 
@@ -117,7 +118,7 @@ pub async fn all_statements(
         listing.read_first(&app, |_| Ok(())).await?;
         return Ok(rows.file(app));
     }
-    let seen = listing.read_long(&app, |state, after, limit| rows.read(state, after, limit)).await?;
+    let seen = listing.search_long(&app, |state, after, limit| rows.read(state, after, limit)).await?;
     Ok(listing.respond(&seen, |row| row))
 }
 
@@ -186,8 +187,9 @@ impl Rows {
                 let Some(after) = next else { return Ok(None) };
                 // A filter can leave a page empty, so that no write to the client would let other tasks run.
                 tokio::task::yield_now().await;
-                let read = |state: &Ledger| self.read(state, after.as_ref(), PAGE_ROWS_MAX);
-                let page = app.node.read(Consistency::Stale, read).await.map_err(io::Error::other)?;
+                let reach = Reach { after: after.as_ref(), rows_max: PAGE_ROWS_MAX, pages_max: 1 };
+                let seen = app.search(Consistency::Stale, reach, |state, after, limit| self.read(state, after, limit));
+                let page = seen.await.map_err(|error| io::Error::other(error.first().code))?.value;
                 let lines: String = page.rows.into_iter().map(Rows::line).collect();
                 io::Result::Ok(Some((lines, (app, page.next.map(Some)))))
             });

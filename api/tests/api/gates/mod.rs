@@ -4,3 +4,4 @@ use holdfast_testkit::gates::*;
 
 mod offline;
 mod scans;
+mod search_steps;

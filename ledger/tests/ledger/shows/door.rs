@@ -3,7 +3,7 @@
 use holdfast_ledger::command::{Actor, Command, OfflineScan, Scanner};
 use holdfast_ledger::entities::{Door, GateSecret};
 use holdfast_ledger::invariants::check_invariants;
-use holdfast_ledger::limits::{CONFLICTS_PER_DOOR_MAX, GATES_PER_DOOR_MAX, PAGE_SCAN_MAX, SCANS_PER_UPLOAD_MAX};
+use holdfast_ledger::limits::{CONFLICTS_PER_DOOR_MAX, GATES_PER_DOOR_MAX, SCANS_PER_UPLOAD_MAX, STEP_SCAN_MAX};
 use holdfast_ledger::outcome::{Bound, Refusal, Reply};
 use holdfast_ledger::query::{self, DoorGuest};
 use holdfast_ledger::state::State;
@@ -52,7 +52,7 @@ fn the_last_guest_of_80_000_is_found_and_counted() {
     let mut shop = Shop::with_show(10, 80_000);
     (0..8).for_each(|thousand| shop.fill(thousand * 1_000..(thousand + 1) * 1_000));
     let (guests, pages) = shop.look_up("SMITH .7999.");
-    assert_eq!((guests.len(), pages), (10, 80_000 / PAGE_SCAN_MAX + 1));
+    assert_eq!((guests.len(), pages), (10, 80_000 / STEP_SCAN_MAX));
     let code = guests[9].code;
     assert_eq!(query::guests_of_order(&shop.state, shop.door(), code.order).unwrap(), guests);
     let scanner = Scanner::Account { show: Some(shop.show), gate: String::new() };

@@ -5,8 +5,10 @@ use std::ops::Range;
 
 use bytes::Bytes;
 use holdfast_ledger::command::{Command, Issue, IssueItem, IssueStock};
-use holdfast_ledger::entities::IssueMethod;
-use holdfast_ledger::query;
+use holdfast_ledger::entities::{Door, IssueMethod};
+use holdfast_ledger::id::ShowId;
+use holdfast_ledger::limits::STEP_SCAN_MAX;
+use holdfast_ledger::query::{self, Cursor, EmailPart, OrderSearch, Page};
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::store::{MemoryStore, Order, Read, StoreError};
 use holdfast_ledger::storage::tables::Table;
@@ -44,6 +46,32 @@ impl Read for CountingStore<'_> {
     }
 }
 
+fn prepared<S: Read>(state: &State<S>, show: ShowId, text: &str) -> OrderSearch {
+    let mut search = OrderSearch::new(show, text);
+    while !search.prepare(state).expect("a store in memory") {}
+    search
+}
+
+/// Returns the number of rows that all steps find, and the most rows that one of them reads.
+fn all_steps<T>(
+    state: &State<CountingStore>,
+    step: impl Fn(Option<&Cursor>) -> Result<Page<T>, StoreError>,
+) -> (usize, usize) {
+    let mut found = 0;
+    let mut read_max = 0;
+    let mut after = None;
+    loop {
+        state.store().rows.set(0);
+        let page = step(after.as_ref()).expect("a store in memory");
+        found += page.rows.len();
+        read_max = read_max.max(state.store().rows.get());
+        after = page.next;
+        if after.is_none() {
+            return (found, read_max);
+        }
+    }
+}
+
 impl Shop {
     fn issue_to_guests(&mut self, numbers: Range<u32>) {
         for first in numbers.step_by(100) {
@@ -65,7 +93,7 @@ impl Shop {
         let state = State::open(CountingStore { store: self.state.store(), rows: Cell::new(0) }).expect("a store");
         SEARCHES.map(|(search, found)| {
             state.store().rows.set(0);
-            let page = query::orders_of_show(&state, self.show, search, None, PAGE_ROWS).expect("a store in memory");
+            let page = query::orders_of_show(&state, &prepared(&state, self.show, search), None, PAGE_ROWS).unwrap();
             assert_eq!(page.rows.len(), found, "{search:?}");
             state.store().rows.get()
         })
@@ -89,9 +117,37 @@ fn finding_an_order_reads_as_many_rows_among_30_000_as_among_3_000() {
 fn the_pages_of_a_search_have_each_order_once() {
     let mut shop = Shop::with_show(10, 100);
     shop.issue_to_guests(0..100);
-    let page = |after, limit| query::orders_of_show(&shop.state, shop.show, "guest0001", after, limit).unwrap();
+    let search = prepared(&shop.state, shop.show, "guest0001");
+    let page = |after, limit| query::orders_of_show(&shop.state, &search, after, limit).unwrap();
     let (whole, first) = (page(None, PAGE_ROWS), page(None, 6));
     let second = page(first.next.as_ref(), 6);
     assert_eq!((whole.rows.len(), &second.next), (10, &None));
     assert_eq!([first.rows.clone(), second.rows].concat(), whole.rows);
+}
+
+#[test]
+fn no_step_of_a_search_reads_more_than_a_few_rows_for_each_of_its_keys() {
+    let mut shop = Shop::with_show(10, 2_200);
+    shop.issue_to_guests(0..2_200);
+    let state = State::open(CountingStore { store: shop.state.store(), rows: Cell::new(0) }).expect("a store");
+    let door = Door { show: shop.show, seller: shop.seller.user().expect("a user") };
+    let orders = |text| {
+        let search = prepared(&state, shop.show, text);
+        all_steps(&state, |after| query::orders_of_show(&state, &search, after, PAGE_ROWS))
+    };
+    let addresses = EmailPart { part: "zz", shown: str::to_string };
+    let searches = [
+        ("a guest", 1, all_steps(&state, |after| query::guests(&state, door, "guest02199", after, PAGE_ROWS))),
+        ("orders by a rare name", 1_000, orders("guest01")),
+        ("orders by a rare address", 1_000, orders("fan01")),
+        ("orders by two terms", 0, orders("guest01 fan00")),
+        ("orders without an index", 0, orders("王")),
+        ("addresses", 0, all_steps(&state, |after| query::users_by_email_part(&state, addresses, after, PAGE_ROWS))),
+        ("all orders", 0, all_steps(&state, |after| query::orders(&state, |_| false, after, PAGE_ROWS))),
+    ];
+    for (name, expected, (found, read_max)) in searches {
+        println!("a step of the search for {name} reads at most {read_max} rows");
+        assert_eq!(found, expected, "{name}");
+        assert!(read_max <= 8 * STEP_SCAN_MAX, "{name}: {read_max}");
+    }
 }

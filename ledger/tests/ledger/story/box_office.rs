@@ -168,7 +168,11 @@ impl<S: Write> Story<S> {
             let orders = match name {
                 "repayments" => query::repayments_due(state, show, None, 100)?,
                 "find_external" => query::orders_by_external_id(state, show, &text(arguments)?, None, 100)?,
-                _ => query::orders_of_show(state, show, arguments.next_pos().unwrap_or_default(), None, 100)?,
+                _ => {
+                    let mut search = query::OrderSearch::new(show, arguments.next_pos().unwrap_or_default());
+                    while !search.prepare(state)? {}
+                    query::orders_of_show(state, &search, None, 100)?
+                }
             };
             for (id, order) in orders.rows {
                 let name = query::buyer_name(state, id, &order)?.map(|name| format!(" {name:?}"));
