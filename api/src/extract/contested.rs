@@ -1,59 +1,69 @@
-//! Early rejection, without a log entry, of orders for a ticket that is taken or for a party that a show cannot seat.
+//! Early rejection, without a log entry, of orders and holds whose tickets others have.
 //!
-//! When everybody wants the same ticket, all but one lose. A linearizable read is enough to reject them, so they do not
-//! delay buyers of other tickets.
+//! When everybody wants the same tickets, most lose. A linearizable read is enough to reject them, so they do not delay
+//! buyers of other tickets.
 
-use holdfast_ledger::command::{Command, IdempotencyKey};
+use holdfast_ledger::command::{Actor, Command, Seen, Submitted, Wanted, WantedSeat};
 use holdfast_ledger::compat::{OrderItems, OrderRequest};
+use holdfast_ledger::id::TicketId;
+use holdfast_ledger::limits::ORDER_TICKETS_MAX;
+use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 
-use super::session::Caller;
 use crate::app::{App, Ledger, RefusedCommand};
 
-/// Returns the refusal of an order for one ticket or for a party, if it is certain.
-pub async fn refusal(
-    app: &App,
-    caller: &Caller,
-    key: Option<&IdempotencyKey>,
-    command: &Command,
-) -> Option<RefusedCommand> {
-    let order = &OrderRequest::of(command);
-    if caller.is_program() || order.is_none() && !matches!(command, Command::JoinWaitingList { .. }) {
+/// Returns a refusal in a state, at a ledger time.
+type Check<'a> = dyn Fn(&Ledger, u64) -> Result<Option<Refusal>, StoreError> + Sync + 'a;
+
+/// Returns the refusal of a command that locks tickets or waits for them, if it is certain.
+pub async fn refusal(app: &App, submitted: &Submitted) -> Option<RefusedCommand> {
+    let Submitted { actor, idempotency, command } = submitted;
+    let is_of_staff = matches!(command, Command::IssueTickets(_) | Command::IssueOrHold { .. });
+    if !is_of_staff && !matches!(command, Command::JoinWaitingList { .. }) && OrderRequest::of(command).is_none() {
         return None;
     }
-    let key = key.map(|key| key.key.as_str());
-    let check = |now_ms: u64| {
-        move |state: &Ledger| {
-            let now_ms = now_ms.max(state.meta().now_ms);
-            if let Some(refusal) = query::refusal_without_pass(state, caller.signed_in.user, key, command, now_ms)? {
-                return Ok(Some(refusal));
-            }
-            let Some(OrderRequest { items, code, replaces, has_standard_prices }) = order else { return Ok(None) };
-            // The orders that it replaces may hold the very tickets.
-            if *replaces && may_hold_tickets(state, caller)? {
-                return Ok(None);
-            }
-            match items {
-                OrderItems::Seats(seats) if seats.len() == 1 && seats[0].price_name.is_none() => {
-                    query::refusal_of_order(state, &caller.signed_in, key, &seats[0].wanted, now_ms)
-                }
-                OrderItems::Parties(parties) if parties.len() == 1 && !has_standard_prices => {
-                    query::refusal_of_party(state, &caller.signed_in, key, (&parties[0], *code), now_ms)
-                }
-                _ => Ok(None),
-            }
+    let buyer = actor.user().filter(|_| !is_of_staff && !matches!(actor, Actor::ApiKey(_)));
+    let key = idempotency.as_ref().map(|key| key.key.as_str());
+    let check = |state: &Ledger, now_ms: u64| {
+        if let Some(buyer) = buyer
+            && let Some(refusal) = query::refusal_without_pass(state, buyer, key, command, now_ms)?
+        {
+            return Ok(Some(refusal));
         }
+        query::early_refusal(state, submitted, now_ms)
     };
-    // A local read is cheap, and usually shows that the ticket is free.
-    let local = app.read(Consistency::Stale, check(0)).await.ok()?;
-    local.value?;
-    let read = app.read(Consistency::Linearizable, check(local.now_ms)).await.ok()?;
-    Some(RefusedCommand::new(read.value?, read.now_ms, read.index))
+    confirmed(app, &check).await
 }
 
-fn may_hold_tickets(state: &Ledger, caller: &Caller) -> Result<bool, StoreError> {
-    let user = query::user(state, caller.signed_in.user)?;
-    Ok(user.is_some_and(|user| user.locks_live > 0 || !user.companions().is_empty()))
+/// Returns why a visitor would not get these tickets as a new guest, so that no guest is created for nothing.
+pub async fn refusal_of_newcomer(app: &App, request: &OrderRequest<'_>) -> Option<RefusedCommand> {
+    confirmed(app, &|state: &Ledger, now_ms: u64| query::refusal_of_newcomer(state, request, now_ms)).await
+}
+
+/// Like [`refusal_of_newcomer`], for chosen tickets.
+pub async fn refusal_of_tickets(app: &App, tickets: &[TicketId]) -> Option<RefusedCommand> {
+    let seat = |id: &TicketId| WantedSeat { wanted: Wanted { ticket: *id, seen: Seen::Nothing }, price_name: None };
+    let items = OrderItems::Seats(tickets.iter().map(seat).collect());
+    refusal_of_newcomer(app, &OrderRequest { items, code: None, replaces: false, has_standard_prices: false }).await
+}
+
+/// Returns whether somebody has one of an order's tickets, as far as this node knows.
+pub fn is_any_taken(app: &App, tickets: &[TicketId]) -> bool {
+    let is_taken = |id: &TicketId| {
+        let refusal = app.node.read_now(|state| query::refusal_of_ticket(state, None, *id, state.meta().now_ms));
+        refusal.is_ok_and(|refusal| refusal.is_some())
+    };
+    tickets.iter().take(ORDER_TICKETS_MAX).any(is_taken)
+}
+
+/// Returns the refusal that `check` finds in this node's state, and again in a linearizable read.
+async fn confirmed(app: &App, check: &Check<'_>) -> Option<RefusedCommand> {
+    let at = |now_ms: u64| move |state: &Ledger| check(state, now_ms.max(state.meta().now_ms));
+    // A local read is cheap, and usually shows that the tickets are free.
+    let local = app.read(Consistency::Stale, at(0)).await.ok()?;
+    local.value?;
+    let read = app.read(Consistency::Linearizable, at(local.now_ms)).await.ok()?;
+    Some(RefusedCommand::new(read.value?, read.now_ms, read.index))
 }

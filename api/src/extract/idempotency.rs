@@ -32,9 +32,11 @@ pub async fn once(
         false => None,
     };
     precondition::check(app, caller, headers, key.as_ref(), &command).await?;
-    if let Some(rejected) = contested::refusal(app, caller, key.as_ref(), &command).await {
+    let submitted = Submitted { actor: caller.actor(), idempotency: key, command };
+    if let Some(rejected) = contested::refusal(app, &submitted).await {
         return Ok(Err(rejected));
     }
+    let Submitted { idempotency: key, command, .. } = submitted;
     // Below cluster version 4, the ledger replays the refusal of a closed line for as long as it stores the key,
     // although a line is closed only briefly. Both commands are idempotent without the key.
     let anew = match &command {
@@ -67,7 +69,11 @@ pub async fn once_for(
 ) -> Result<Result<Done, RefusedCommand>, ApiError> {
     let key = key(headers, request)?;
     precondition::check(app, caller, headers, key.as_ref(), &command).await?;
-    app.propose(caller.actor(), key, command).await
+    let submitted = Submitted { actor: caller.actor(), idempotency: key, command };
+    if let Some(rejected) = contested::refusal(app, &submitted).await {
+        return Ok(Err(rejected));
+    }
+    app.propose_together(vec![submitted]).await
 }
 
 /// Like [`once`], for a request without `If-Match`. `first` goes before `command` in its log entry, whatever its result.

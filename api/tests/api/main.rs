@@ -9,6 +9,7 @@ mod bad_input;
 mod box_office;
 mod changes;
 mod connections;
+mod contested;
 mod conventions;
 mod cut_off;
 mod defects;

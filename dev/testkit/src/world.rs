@@ -6,6 +6,7 @@ use holdfast_api::{App, PasswordCost, Quota, RateLimits, Settings, SigningKey};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Policy, ShopSetting};
 use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::node::Node;
 use holdfast_services::client::{InProcess, Signed};
@@ -67,10 +68,20 @@ impl World {
         app(&self.node, settings())
     }
 
-    /// Returns the number of rows that the node has read by key so far.
+    /// Returns the index of the last log entry.
+    pub fn log_index(&self) -> u64 {
+        self.node.read_now(|state| Ok(state.meta().index)).expect("the node runs")
+    }
+
+    /// Returns how many rows the node has read by key.
     pub fn rows_read(&self) -> u64 {
+        Table::ALL.iter().map(|table| self.rows_read_from(*table)).sum()
+    }
+
+    /// Returns how many rows of a table the node has read by key.
+    pub fn rows_read_from(&self, table: Table) -> u64 {
         let counts = self.node.read_now(|state| Ok(state.store().row_counts())).expect("the node runs");
-        counts.iter().map(|(_, [read, _])| read).sum()
+        counts.into_iter().filter(|(other, _)| *other == table).map(|(_, [read, _])| read).sum()
     }
 
     /// Proposes a command as the cluster itself, such as a ban, roles or a policy.

@@ -181,7 +181,7 @@ impl Outcome {
 }
 
 /// Returns whether a refusal does not depend on the request itself.
-fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
+pub(crate) fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
     match refusal {
         Refusal::TicketReserved { .. } | Refusal::PaymentInProgress { .. } => {
             Feature::RetryableRefusals.enabled(version)

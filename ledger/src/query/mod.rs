@@ -69,7 +69,7 @@ pub use bookings::{
 };
 pub use box_office::{external_sales, repayments_due, tills};
 pub use branding::{branding, logo};
-pub use contested::{refusal_of_order, refusal_of_party};
+pub use contested::{early_refusal, refusal_of_newcomer, refusal_of_ticket};
 pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries};
 pub use discounts::{KnownCode, discount, discount_codes, discounts, has_discounts, known_code};
 pub use door::{

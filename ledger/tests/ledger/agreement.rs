@@ -1,7 +1,7 @@
 //! Random walks, decided twice: by the ledger and by the [simple model](crate::model). Both must agree in every outcome,
 //! and in their content after every entry.
 
-use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
+use holdfast_ledger::command::Batch;
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
@@ -86,17 +86,10 @@ fn agree(state: &State<MemoryStore>, model: &Model) -> Result<(), TestCaseError>
     Ok(())
 }
 
-/// Returns the refusal that the buyer of an entry with a single order gets without it.
+/// Returns the refusal that the first command of an entry gets without it.
 fn foreseen(state: &State<MemoryStore>, batch: &Batch) -> Option<Refusal> {
-    let [Submitted { actor: Actor::User(buyer), idempotency, command: Command::PlaceOrder { tickets } }] =
-        batch.commands.as_slice()
-    else {
-        return None;
-    };
-    let [wanted] = tickets.as_slice() else { return None };
-    let key = idempotency.as_ref().map(|idempotency| idempotency.key.as_str());
     let now_ms = batch.time_ms.max(state.meta().now_ms);
-    query::refusal_of_order(state, buyer, key, wanted, now_ms).expect("a store in memory")
+    query::early_refusal(state, batch.commands.first()?, now_ms).expect("a store in memory")
 }
 
 proptest! {

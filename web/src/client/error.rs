@@ -153,6 +153,12 @@ impl PageError {
         }
     }
 
+    /// Adds an extension member.
+    pub fn with_member(mut self, name: &str, value: String) -> PageError {
+        self.members.insert(name.into(), value.into());
+        self
+    }
+
     /// Returns an extension member of the body, if it is a `T`.
     pub fn member_as<T: DeserializeOwned>(&self, name: &str) -> Option<T> {
         T::deserialize(self.members.get(name)?).ok()

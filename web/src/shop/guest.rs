@@ -4,10 +4,13 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::{IntoResponse, Response};
+use holdfast_api::ApiError;
+use holdfast_api::for_pages::contested;
+use holdfast_ledger::outcome::Refusal;
 use http::request::Parts;
 use http::{StatusCode, Uri, header};
 use serde::Deserialize;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -34,8 +37,34 @@ where
     response
 }
 
+/// Returns the error of a visitor who would become a guest only to find one of these tickets taken.
+pub async fn lost_tickets(visit: &Visit, tickets: &[String]) -> Option<PageError> {
+    if !is_needed(visit) {
+        return None;
+    }
+    let tickets: Vec<_> = tickets.iter().filter_map(|id| id.parse().ok()).collect();
+    let rejected = contested::refusal_of_tickets(&visit.pages.app, &tickets).await?;
+    let (Refusal::TicketReserved { ticket, .. } | Refusal::TicketSold { ticket }) = rejected.refusal else {
+        return None;
+    };
+    Some(PageError::from(&ApiError::from(rejected)).with_member("ticketId", ticket.to_string()))
+}
+
+/// Like [`lost_tickets`], for the body of an order by quantity.
+pub async fn lost_parties(visit: &Visit, show: &str, body: &Value) -> Option<PageError> {
+    if !is_needed(visit) {
+        return None;
+    }
+    let rejected = contested::refusal_of_parties(&visit.pages.app, show, body).await?;
+    Some(PageError::from(&ApiError::from(rejected)))
+}
+
+fn is_needed(visit: &Visit) -> bool {
+    visit.is_anonymous() && !visit.api.is_barred() && visit.version.has_shows()
+}
+
 async fn begin(parts: Parts, visit: &Visit) -> Result<Option<Visit>, PageError> {
-    if !visit.is_anonymous() || visit.api.is_barred() || !visit.version.has_shows() {
+    if !is_needed(visit) {
         return Ok(None);
     }
     let response = match visit.api.post("/api/users/guest", json!({})).send().await {

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::extract::Path;
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use holdfast_api::model::tickets::Watching;
 use holdfast_language::t;
 use http::request::Parts;
@@ -144,6 +144,9 @@ struct PriceChangedPage {
 
 /// `POST /tickets/{id}/buy`: locks the ticket at the price that was shown.
 pub async fn buy(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
+    if let Some(error) = guest::lost_tickets(&visit, std::slice::from_ref(&id)).await {
+        return rejected(&visit, &id, &error).await.into_response();
+    }
     guest::if_needed(parts, visit, form, |visit, form| lock(visit, id, form)).await
 }
 
@@ -160,12 +163,14 @@ pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, Page
     };
     match error.code() {
         "price_changed" => price_changed(&visit, &id, &form, &error).await,
-        _ if error.is_correctable() => {
-            let lost = found(&visit, &id, refusal_message(&error), "").await?;
-            page(error.status, &lost)
-        }
+        _ if error.is_correctable() => rejected(&visit, &id, &error).await,
         _ => Err(error),
     }
+}
+
+/// Responds with the ticket's page and the reason why it was not locked.
+async fn rejected(visit: &Visit, id: &str, error: &PageError) -> Result<Response, PageError> {
+    page(error.status, &found(visit, id, refusal_message(error), "").await?)
 }
 
 /// Returns the ticket's page with the question whether the buyer accepts the new price.

@@ -13,7 +13,7 @@ mod list;
 pub mod matching;
 mod moved_seats;
 pub mod offers;
-mod orders;
+pub mod orders;
 mod picture;
 pub mod plan;
 mod productions;

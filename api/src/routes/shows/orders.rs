@@ -4,7 +4,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Party, Preference};
-use holdfast_ledger::compat::OrderItems;
+use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::{PARTIES_PER_ORDER_MAX, PARTY_MAX, PREFERRED_CATEGORIES_MAX};
 use holdfast_ledger::version::Version;
@@ -12,11 +12,11 @@ use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use crate::app::App;
+use crate::app::{App, RefusedCommand};
 use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
-use crate::extract::{Limited, PathText};
+use crate::extract::{Limited, PathText, contested};
 use crate::model::orders::OrderView;
 use crate::routes::orders::{OrderOptions, Placing, lock, seen_price};
 use crate::wire::error::ApiError;
@@ -196,4 +196,12 @@ pub async fn place(
 ) -> Result<Response, ApiError> {
     let placing = body.parse_known::<PartyBody>()?.placing(path_id(&id, "id")?, app.cluster_version())?;
     lock(&app, &caller, limited, &headers, placing.with_meaning(&app, meaning)).await
+}
+
+/// Returns why [`place`] would reject this body for a new guest, if that is for lack of tickets.
+pub async fn refusal_of_parties(app: &App, show: &str, body: &serde_json::Value) -> Option<RefusedCommand> {
+    let body = body.to_string();
+    let placing =
+        serde_json::from_str::<PartyBody>(&body).ok()?.placing(show.parse().ok()?, app.cluster_version()).ok()?;
+    contested::refusal_of_newcomer(app, &OrderRequest::of(&placing.command)?).await
 }

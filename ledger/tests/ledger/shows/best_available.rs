@@ -1,6 +1,6 @@
 //! Best available equals a brute-force search, which knows no runs, classes or bitmaps.
 
-use holdfast_ledger::command::{Actor, Command, Seen, Wanted};
+use holdfast_ledger::command::{Actor, Command, Seen, Submitted, Wanted};
 use holdfast_ledger::entities::Holding;
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::outcome::{Refusal, Reply};
@@ -46,9 +46,9 @@ fn brute_force(shop: &Shop, rows: &[Row], quantity: usize) -> Option<Vec<TicketI
 /// Asks for the best seats, and compares the outcome with the brute-force search and with the read.
 fn place_best(shop: &mut Shop, buyer: &Actor, rows: &[Row], quantity: u32) -> Option<OrderId> {
     let (expected, party) = (brute_force(shop, rows, quantity as usize), shop.party(shop.seated, quantity));
-    let Actor::User(signed_in) = buyer else { panic!("{buyer:?}") };
-    let foreseen = query::refusal_of_party(&shop.state, signed_in, None, (&party, None), shop.now_ms).unwrap();
-    let settled = shop.ask(buyer, Command::PlaceBestOrder(party));
+    let submitted = Submitted { actor: buyer.clone(), idempotency: None, command: Command::PlaceBestOrder(party) };
+    let foreseen = query::early_refusal(&shop.state, &submitted, shop.now_ms).unwrap();
+    let settled = shop.ask(buyer, submitted.command);
     assert_eq!(foreseen, settled.clone().err());
     match settled {
         Ok(Reply::Order { order, .. }) => {

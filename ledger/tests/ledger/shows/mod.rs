@@ -2,6 +2,7 @@
 
 mod best_available;
 mod cancellation;
+mod contested;
 mod discounts;
 mod door;
 mod email_search;

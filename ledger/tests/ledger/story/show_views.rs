@@ -8,7 +8,7 @@
 //! | `precheck bob ticket=t1 [key=…]`, `precheck bob s1 2` | the refusal that an order gets without a log entry |
 //! | `duplicates`, `sales ann`, `held bob` | seats with several tickets, a seller's statement, a buyer's tickets |
 
-use holdfast_ledger::command::{Seen, Wanted};
+use holdfast_ledger::command::{Actor, Command, IdempotencyKey, Seen, Submitted, Wanted};
 use holdfast_ledger::entities::{Listing, Show, StockClass};
 use holdfast_ledger::id::{Id, ShowId, TicketId, UserId};
 use holdfast_ledger::outcome::{Closed, Refusal};
@@ -39,15 +39,16 @@ impl<S: Write> Story<S> {
             "shows_of" => shows(query::shows_of_seller(state, UserId(subject(arguments, self)?), 0, None, 100)?),
             "precheck" => {
                 let (buyer, key) = (self.names.signed_in(&text(arguments)?)?, arguments.take_key("key"));
-                let refusal = match arguments.take_key("ticket") {
+                let idempotency = key.map(|key| IdempotencyKey { key: key.into(), request_hash: 0 });
+                let command = match arguments.take_key("ticket") {
                     Some(name) => {
                         let wanted = Wanted { ticket: TicketId(self.names.id(name)?), seen: Seen::Nothing };
-                        query::refusal_of_order(state, &buyer, key, &wanted, self.clock_ms)?
+                        Command::PlaceOrder { tickets: vec![wanted] }
                     }
-                    None => {
-                        query::refusal_of_party(state, &buyer, key, (&party(arguments, self)?, None), self.clock_ms)?
-                    }
+                    None => Command::PlaceBestOrder(party(arguments, self)?),
                 };
+                let submitted = Submitted { actor: Actor::User(buyer), idempotency, command };
+                let refusal = query::early_refusal(state, &submitted, self.clock_ms)?;
                 refusal.map_or("needs the log", |refusal| refusal.code()).into()
             }
             "stock" => self.stock(ShowId(subject(arguments, self)?))?,

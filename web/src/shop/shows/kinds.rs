@@ -240,8 +240,24 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value,
     Ok(Some((party, current.first().map(|it| &it.name) != current.last().map(|it| &it.name))))
 }
 
-/// Locks the tickets of a form, at the prices that it has shown. The second value tells whether some have a later step.
-pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<(Placed, bool), PageError> {
+/// The order that a form asks for, at the prices that it has shown.
+pub struct Choice {
+    path: String,
+    pub body: Value,
+    /// Whether some of its tickets have a later step.
+    pub passes_limit: bool,
+}
+
+impl Choice {
+    /// Locks the tickets.
+    pub async fn place(&self, visit: &Visit, form: &Form) -> Result<Placed, PageError> {
+        let key = form.key_for(&["category", STANDARD, NAMED, SEEN, CODE]);
+        placing::replacing(visit, &self.path, self.body.clone(), &key).await
+    }
+}
+
+/// Reads a form, and checks it against the show.
+pub async fn choice(visit: &Visit, id: &str, form: &Form) -> Result<Choice, PageError> {
     visit.begin_purchase();
     let BuyersShow { show, code, .. } = BuyersShow::read(visit, id).await?;
     if !code.problem.is_empty() {
@@ -260,7 +276,5 @@ pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<(Placed, bool
         return Err(PageError::bad("price_changed", t!(PRICE_CHANGED)));
     }
     let body = json!({ "parties": parties, CODE: code.valid });
-    let key = form.key_for(&["category", STANDARD, NAMED, SEEN, CODE]);
-    let placed = placing::replacing(visit, &format!("/api{}/orders", show.path()), body, &key).await?;
-    Ok((placed, passes_limit.contains(&true)))
+    Ok(Choice { path: format!("/api{}/orders", show.path()), body, passes_limit: passes_limit.contains(&true) })
 }

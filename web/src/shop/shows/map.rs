@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use askama::Template;
 use askama::filters::{Html, escape};
+use holdfast_api::for_pages::contested;
 use holdfast_api::model::seat_maps::{MapView, VenuePictureView};
 use holdfast_language::t;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
@@ -213,10 +214,20 @@ impl SeatMap {
         self.part().is_some() || !self.elsewhere.is_empty()
     }
 
-    /// Reads the seats of an organised show again, past the cache, unless they are more than this page shows.
+    /// Returns whether the map shows the seat `lost` as free, or a ticked seat that is taken.
+    pub fn is_outdated(&self, visit: &Visit, lost: &str) -> bool {
+        let seats = self.part().into_iter().flat_map(Part::blocks).flat_map(|block| block.seats);
+        let free: Vec<&String> = seats.filter(|seat| seat.free).map(|seat| &seat.ticket_id).collect();
+        let ticked =
+            self.ticked.iter().take(ORDER_TICKETS_MAX).filter(|id| free.contains(id)).filter_map(|id| id.parse().ok());
+        free.iter().any(|id| *id == lost) || contested::is_any_taken(&visit.pages.app, &ticked.collect::<Vec<_>>())
+    }
+
+    /// Reads the seats of an organised show again for all visitors, unless they are more than this page shows.
     pub async fn refresh(&mut self, visit: &Visit, show: &Show) -> Result<(), PageError> {
-        if show.is_organised() && self.plan.as_ref().is_some_and(|plan| plan.parts.len() == 1) {
-            self.plan = Some(Arc::new(read_plan(&visit.api, &show.id, self.view.section.as_deref()).await?));
+        if show.is_organised() && !show.is_draft() && self.plan.as_ref().is_some_and(|plan| plan.parts.len() == 1) {
+            let cache = visit.pages.cache::<PlanCache>();
+            self.plan = Some(cache.fresh_plan(&visit.public_api(), &show.id, self.view.section.as_deref()).await?);
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 
 use askama::Template;
 use axum::extract::Path;
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use holdfast_language::t;
 use http::request::Parts;
 use serde_json::json;
@@ -11,10 +11,10 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::code::{BuyersShow, Code};
 use super::heading::{Heading, quantities};
-use super::kinds::{Kind, PRICE_CHANGED, category_id, order, party_max, quantity};
+use super::kinds::{Kind, PRICE_CHANGED, category_id, choice, party_max, quantity};
 use super::map::SeatMap;
 use super::offer::{BestSeats, Offer};
-use super::seat_map::hold_ticked;
+use super::seat_map;
 use super::seat_prices::SeatPrices;
 use super::view::View;
 use crate::client::api::encoded;
@@ -189,17 +189,23 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
 
 /// `POST /shows/{id}/best`: locks the ticked seats, or else the best of a category, at the prices that were shown.
 pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
-    let uri = parts.uri.clone();
+    if !form.get("seat").is_empty() {
+        return seat_map::hold(parts, visit, Path(id), form).await;
+    }
+    let chosen = match choice(&visit, &id, &form).await {
+        Ok(chosen) => chosen,
+        Err(error) => return rejected(&visit, &id, &form, error).await.into_response(),
+    };
+    if let Some(error) = guest::lost_parties(&visit, &id, &chosen.body).await {
+        return rejected(&visit, &id, &form, error).await.into_response();
+    }
     guest::if_needed(parts, visit, form, |visit, form| async move {
-        if !form.get("seat").is_empty() {
-            return hold_ticked(visit, id, uri, form).await;
-        }
         if visit.is_anonymous() {
             return Ok(go(&sign_in_to(&format!("{}?tickets={}", visit.page(), quantity(&form)))));
         }
-        match order(&visit, &id, &form).await {
-            Ok((placed, true)) => Ok(placed.lead_on(|_| "?done=next-price")),
-            Ok((placed, false)) => {
+        match chosen.place(&visit, &form).await {
+            Ok(placed) if chosen.passes_limit => Ok(placed.lead_on(|_| "?done=next-price")),
+            Ok(placed) => {
                 Ok(placed.lead_on(|order| if has_other_seats(order, &form) { "?done=other-seats" } else { "" }))
             }
             Err(error) => rejected(&visit, &id, &form, error).await,

@@ -1,4 +1,5 @@
-//! The seats and sections of organised shows. A node reads them about once a second, however many visitors there are.
+//! The seats and sections of organised shows. A node reads them about once a second, however many visitors there are,
+//! and when a buyer who has lost a race finds them outdated.
 
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use serde::Deserialize;
 use super::plan::{Plan, Segment};
 use crate::client::api::{Api, encoded, query};
 use crate::client::error::PageError;
-use crate::ui::cache::KeyedCache;
+use crate::ui::cache::{Cached, KeyedCache};
 
 /// A plan with more seats shows its sections first.
 pub const WHOLE_SEATS_MAX: u64 = 1_000;
@@ -42,7 +43,18 @@ pub struct PlanCache {
 impl PlanCache {
     /// Returns the seats of a section, or all of a small show. `api` is an anonymous client.
     pub async fn plan(&self, api: &Api, show: &str, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
-        self.plans.entry(&format!("{show} {section:?}")).get(|_| read_plan(api, show, section)).await
+        self.plan_entry(show, section).get(|_| read_plan(api, show, section)).await
+    }
+
+    /// Like [`PlanCache::plan`], from a read that begins after this call. Concurrent callers share that read.
+    pub async fn fresh_plan(&self, api: &Api, show: &str, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
+        let entry = self.plan_entry(show, section);
+        entry.expire().await;
+        entry.get(|_| read_plan(api, show, section)).await
+    }
+
+    fn plan_entry(&self, show: &str, section: Option<&str>) -> Arc<Cached<Plan>> {
+        self.plans.entry(&format!("{show} {section:?}"))
     }
 
     /// Returns the sections of a show. `api` is an anonymous client.

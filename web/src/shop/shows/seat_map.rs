@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::extract::{Path, Query};
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use holdfast_language::t;
 use http::request::Parts;
 use http::{StatusCode, Uri};
@@ -91,19 +91,32 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 /// `POST /shows/{id}/seats`
 pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
     let uri = parts.uri.clone();
+    if let Some(error) = guest::lost_tickets(&visit, &ticked(&form)).await {
+        return rejected(&visit, &id, &uri, &form, error).await.into_response();
+    }
     guest::if_needed(parts, visit, form, |visit, form| hold_ticked(visit, id, uri, form)).await
+}
+
+/// Returns the ticked seats of a form, each with the price that was shown.
+fn seats(form: &Form) -> String {
+    form.form_state().all("seat").collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the ids of the ticked seats.
+fn ticked(form: &Form) -> Vec<String> {
+    lines_of(&seats(form)).into_iter().map(|(ticket, _)| ticket.to_string()).collect()
 }
 
 /// Locks the ticked seats as one order. `uri` has the query of the map's view. Without JavaScript, a seat that has a
 /// choice of prices comes without one, and the response asks for it.
-pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Result<Response, PageError> {
+async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Result<Response, PageError> {
     if visit.is_anonymous() {
         return Ok(go(&sign_in_to(visit.page())));
     }
     visit.begin_purchase();
-    let seats = form.form_state().all("seat").collect::<Vec<_>>().join(" ");
-    let ticked: Vec<String> = lines_of(&seats).into_iter().map(|(ticket, _)| ticket.to_string()).collect();
+    let seats = seats(&form);
     if !form.get("has-prices").is_empty() && lacks_price(&form, &seats) {
+        let ticked = ticked(&form);
         let mut prices = SeatPrices::of(&BuyersShow::read(&visit, &id).await?.show);
         prices.list(&visit, &ticked, &form.form_state()).await;
         if prices.lines.iter().any(|line| form.get(&format!("{PRICE}{}", line.ticket_id)).is_empty()) {
@@ -120,23 +133,33 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
         true => Err(PageError::bad("required", t!("event-choose-at-least-one-seat"))),
         false => place(&visit, body, &form.key_for(&["seat", PRICE, STEPS, CODE]), query).await,
     };
-    let error = match locked {
-        Err(error) if error.is_correctable() => error,
-        result => return result,
-    };
+    match locked {
+        Err(error) if error.is_correctable() => rejected(&visit, &id, &uri, &form, error).await,
+        result => result,
+    }
+}
+
+/// Responds with the map and the reason why its form was rejected.
+async fn rejected(visit: &Visit, id: &str, uri: &Uri, form: &Form, error: PageError) -> Result<Response, PageError> {
     let lost = error.member("ticketId").unwrap_or_default();
     let is_lost = ["ticket_reserved", "ticket_sold", "ticket_withdrawn"].contains(&error.code());
-    let mut shown = match page_of(&visit, &id, &uri).await {
+    let mut shown = match page_of(visit, id, uri).await {
         // The last seats of an open show are gone, and its map with them.
         Err(missing) if is_lost && missing.status == StatusCode::NOT_FOUND => {
-            return Ok(go(&format!("/shows/{}", encoded(&id))));
+            return Ok(go(&format!("/shows/{}", encoded(id))));
         }
         shown => shown?,
     };
-    shown.map.ticked = ticked;
+    shown.map.ticked = ticked(form);
     shown.alert = if is_lost {
-        shown.map.refresh(&visit, &shown.show).await?;
-        shown.replace_lost(&lost)
+        let mut alert = shown.replace_lost(&lost);
+        // The losers of a race share one plan, for as long as its suggestion is free.
+        if shown.map.is_outdated(visit, &lost) {
+            shown.map.refresh(visit, &shown.show).await?;
+            shown.map.ticked = ticked(form);
+            alert = shown.replace_lost(&lost);
+        }
+        alert
     } else if error.code() == "price_not_available" && !shown.code.problem.is_empty() {
         shown.code.problem.into()
     } else if error.code() == "price_changed" {
@@ -145,7 +168,7 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
         refusal_message(&error)
     };
     let ticked = std::mem::take(&mut shown.map.ticked);
-    shown.map.tick(&visit, ticked).await;
-    shown.seat_prices.list(&visit, &shown.map.ticked, &form.form_state()).await;
+    shown.map.tick(visit, ticked).await;
+    shown.seat_prices.list(visit, &shown.map.ticked, &form.form_state()).await;
     page(error.status, &shown)
 }

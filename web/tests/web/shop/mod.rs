@@ -7,6 +7,7 @@ mod discounts;
 pub mod events;
 mod guests;
 mod home;
+mod losers;
 mod on_the_way;
 mod paying;
 mod prices;

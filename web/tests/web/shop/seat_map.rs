@@ -10,17 +10,17 @@ use super::shows::{page, seated};
 use crate::browser::{Browser, PAGE_BYTES_MAX, Page, filled, sent_bytes};
 
 /// Returns the values of a page's seats, in the order of the drawing.
-fn seats(page: &Page) -> Vec<String> {
+pub fn seats(page: &Page) -> Vec<String> {
     page.html.split("name=\"seat\" value=\"").skip(1).map(|rest| rest.split('"').next().unwrap().into()).collect()
 }
 
-fn ticked(page: &Page) -> Vec<String> {
+pub fn ticked(page: &Page) -> Vec<String> {
     let is_ticked =
         |seat: &String| page.html.split_once(seat.as_str()).unwrap().1.split('>').next().unwrap().ends_with(" checked");
     seats(page).into_iter().filter(is_ticked).collect()
 }
 
-fn fields(seats: &[String]) -> Vec<(&str, &str)> {
+pub fn fields(seats: &[String]) -> Vec<(&str, &str)> {
     seats.iter().map(|seat| ("seat", seat.as_str())).collect()
 }
 

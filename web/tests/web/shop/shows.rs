@@ -14,7 +14,12 @@ pub fn page(show: &Show) -> String {
 
 /// Publishes a show with one category at 58 dollars, whose sections have `rows` rows of `seats` seats.
 pub async fn seated(sections: &[&str], rows: u32, seats: u32) -> Show {
-    let mut show = Show::draft(&Client::new().await, json!({"refundRule": "Refunds until 7 February."})).await;
+    seated_by(&Client::new().await, sections, rows, seats).await
+}
+
+/// Like [`seated`], for this organiser.
+pub async fn seated_by(organiser: &Client, sections: &[&str], rows: u32, seats: u32) -> Show {
+    let mut show = Show::draft(organiser, json!({"refundRule": "Refunds until 7 February."})).await;
     let stalls = show.category(json!({"name": "Stalls", "price": 58})).await;
     for section in sections {
         let segments: Vec<_> = (1..=rows).map(|row| segment(&stalls, section, &row.to_string(), seats)).collect();

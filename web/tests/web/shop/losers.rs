@@ -1,0 +1,60 @@
+//! What visitors who lose a race cost: no guest, no log entry, and one plan for all of them.
+
+use holdfast_ledger::storage::tables::Table;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::shows::Show;
+use holdfast_testkit::world::World;
+
+use super::seat_map::{fields, seats, ticked};
+use super::shows::{page, seated_by};
+use crate::browser::Browser;
+
+const ROWS: u32 = 20;
+
+#[tokio::test(start_paused = true)]
+async fn losers_at_a_seat_map_share_a_plan_while_its_suggestion_is_free() {
+    let world = World::fresh().await;
+    let show = seated_by(&Client::signed_up(&world.url).await, &["Front"], ROWS, 6).await;
+    let map = format!("{}/seats", page(&show));
+    let mut visitors = Vec::new();
+    for _ in 0..12 {
+        let browser = Browser::at(&world.url);
+        let open = browser.get(&map).await.is(200);
+        visitors.push((browser, open));
+    }
+    let all = seats(&visitors[0].1);
+    let mut order = async |wanted: &[String]| {
+        let (browser, open) = visitors.pop().expect("a visitor");
+        browser.answer(open, &map, &fields(wanted)).await
+    };
+    order(&all[2..4]).await.is(303);
+
+    let index = world.log_index();
+    let before = world.rows_read_from(Table::Seats);
+    let mut suggested = Vec::new();
+    for _ in 0..9 {
+        // The second seat is the taken one.
+        suggested = ticked(&order(&all[1..3]).await.is(400).has("Another buyer was faster"));
+    }
+    assert_eq!(world.log_index(), index);
+    assert_eq!(world.rows_read_from(Table::Seats) - before, u64::from(ROWS));
+
+    order(&suggested).await.is(303);
+    let next = ticked(&order(&all[1..3]).await.is(400));
+    assert!(next.len() == 2 && next.iter().all(|seat| !suggested.contains(seat)), "{next:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_visitor_who_loses_a_ticket_or_the_last_stock_becomes_no_guest() {
+    let world = World::fresh().await;
+    let ticket = format!("/tickets/{}", Client::signed_up(&world.url).await.ticket("20").await);
+    let show = page(&Show::standing(&world.url, 20, 2).await);
+    for (path, action, status) in [(ticket, "buy", 400), (show, "best", 409)] {
+        let loser = Browser::at(&world.url);
+        let open = loser.get(&path).await.is(200);
+        Browser::at(&world.url).hold(&path, action).await;
+        let index = world.log_index();
+        loser.answer(open, &format!("{path}/{action}"), &[]).await.is(status);
+        assert_eq!(world.log_index(), index, "{path}");
+    }
+}
