@@ -44,7 +44,7 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
         && session::service(&app, &parts.headers).await.is_none()
     {
         // It waits here, where it has none of the slots that other buyers need.
-        _turn = app.shares.turn(session::client::of(&app, peer, &parts).await, Work::Requests).await;
+        _turn = app.shares.turn(session::client::of(&app, peer, &parts).await.client, Work::Requests).await;
         if _turn.is_none() {
             return shed(&app, &parts, fair_share::WAIT_MAX.as_secs());
         }
@@ -331,10 +331,11 @@ async fn admit(app: &App, parts: &mut Parts, rules: RouteRules) -> Result<Admitt
         Some(_) => session::service(app, &parts.headers).await,
         None => None,
     };
-    let charged = match limited.filter(|_| service.is_none()) {
+    let sender = match limited.filter(|_| service.is_none()) {
         Some(peer) => Some(session::client::of(app, peer, parts).await),
         None => None,
     };
+    let charged = sender.as_ref().map(|sender| sender.client);
     let may_overdraw = rules.ends_holds && charged.is_some_and(|client| client.is_approved);
     let mut budget: Option<Budget> = None;
     let mut count = |taken: Budget| {
@@ -357,7 +358,7 @@ async fn admit(app: &App, parts: &mut Parts, rules: RouteRules) -> Result<Admitt
 
     let identity = match service {
         Some(service) => Identity::Service(service),
-        None => session::identify(app, parts).await,
+        None => session::identify(app, parts, sender.and_then(|sender| sender.key)).await,
     };
     let mut renewed = None;
     if let Some(caller) = identity.caller() {

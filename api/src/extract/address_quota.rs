@@ -2,7 +2,7 @@
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::compat::{OrderItems, OrderRequest};
-use holdfast_ledger::entities::Holding;
+use holdfast_ledger::entities::{Holding, Show};
 use holdfast_ledger::id::{ShowId, TicketId, UserId};
 use holdfast_ledger::limits::PARTY_MAX;
 use holdfast_ledger::query;
@@ -72,17 +72,19 @@ pub async fn take_email_once(
 /// Returns the address against which the emails of a show's box office count: none for the staff of an
 /// organiser whom an operator has approved.
 pub async fn of_box_office(app: &App, caller: &Caller, limited: Limited, show: ShowId) -> Result<Limited, ApiError> {
-    let is_exempt = limited.0.is_some() && is_approved(app, caller, show).await?;
+    let read = |state: &Ledger| issues_for_approved(state, caller, query::show(state, show)?.as_ref());
+    let is_exempt = limited.0.is_some() && app.read(Consistency::Stale, read).await?.value;
     Ok(if is_exempt { Limited(None) } else { limited })
 }
 
 /// Returns whether the caller is on the staff of a show whose organiser an operator has approved.
-pub async fn is_approved(app: &App, caller: &Caller, show: ShowId) -> Result<bool, ApiError> {
-    let read = |state: &Ledger| {
-        let organiser = query::show(state, show)?.and_then(|show| show.organiser);
-        organiser.map_or(Ok(false), |organiser| query::issues_for_approved(state, caller.principal(), organiser))
-    };
-    Ok(app.read(Consistency::Stale, read).await?.value)
+pub async fn is_approved(app: &App, caller: &Caller, show: &Show) -> Result<bool, ApiError> {
+    Ok(app.read(Consistency::Stale, |state| issues_for_approved(state, caller, Some(show))).await?.value)
+}
+
+fn issues_for_approved(state: &Ledger, caller: &Caller, show: Option<&Show>) -> Result<bool, StoreError> {
+    let organiser = show.and_then(|show| show.organiser);
+    organiser.map_or(Ok(false), |organiser| query::issues_for_approved(state, caller.principal(), organiser))
 }
 
 async fn is_retry(app: &App, user: UserId, headers: &HeaderMap, consistency: Consistency) -> Result<bool, ApiError> {

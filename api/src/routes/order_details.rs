@@ -107,8 +107,16 @@ impl OrderDetails {
     }
 
     pub fn read(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<OrderDetails, StoreError> {
+        OrderDetails::read_after(state, query::LastShow::default(), orders)
+    }
+
+    /// Like [`OrderDetails::read`], for a caller who has read a show already.
+    pub fn read_after(
+        state: &Ledger,
+        mut shows: query::LastShow,
+        orders: &[(OrderId, &Order)],
+    ) -> Result<OrderDetails, StoreError> {
         let mut details = OrderDetails::default();
-        let mut shows = query::LastShow::default();
         for (id, order) in orders {
             for line in &order.lines {
                 if let Some(ticket) = shows.ordered_ticket(state, line.ticket)? {
@@ -128,10 +136,10 @@ impl OrderDetails {
             details.read_holder_names(state, &mut shows, (*id, order))?;
             // An order that still holds its tickets by a lock is not paid, so it has no request.
             if order.status.holds_tickets() {
-                if !order.shows.is_empty() && query::is_from_waiting_list(state, *id)? {
+                if !order.shows.is_empty() && !order.is_hold() && query::is_from_waiting_list(state, *id)? {
                     details.from_waiting_list.insert(*id);
                 }
-                let changes = query::unseen_changes(state, *id, order)?.into_iter();
+                let changes = query::unseen_changes(state, &mut shows, *id, order)?.into_iter();
                 details.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
                 continue;
             }

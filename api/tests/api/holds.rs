@@ -1,10 +1,12 @@
 //! A server with its own payments holds tickets, and then confirms or releases them. The stories have the rules.
 
 use holdfast_events::order_number::order_number;
+use holdfast_ledger::storage::tables::Table;
 use holdfast_testkit::client::{Client, TestResponse, new_email};
 use holdfast_testkit::clock;
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::shows::{Show, all_pages, each, rejected, segment};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 /// Publishes two standing tickets at 40 dollars. The show's client has a key with the scope `sell`.
@@ -173,4 +175,16 @@ async fn a_server_corrects_a_name_and_finds_its_reference_in_the_books() {
         rejected(&other.put(&path, json!({"name": "Eve"})).await, 403, "not_owner", None);
     }
     assert_eq!(owner.get("/api/sales/bookings").await.is(200).body[0]["externalId"], "basket-1");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hold_and_its_confirmation_read_their_show_a_few_times() {
+    let world = World::fresh().await;
+    let mut show = Show::standing(&world.url, 40, 2).await;
+    show.organiser = show.organiser.key(&["sell"]).await;
+    let before = world.rows_read_from(Table::Shows);
+    let order = hold(&mut show).await;
+    confirm(&mut show, &order).await.is(200);
+    let read = world.rows_read_from(Table::Shows) - before;
+    assert_eq!(read, 7);
 }

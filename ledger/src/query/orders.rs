@@ -1,7 +1,7 @@
 //! Queries about orders and their payments.
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use super::tickets::ticket_required;
+use super::tickets::{LastShow, ticket_required};
 use crate::entities::{Order, Payment, TicketChange};
 use crate::entry::tickets::ticket_changes::unseen_in;
 use crate::id::{OrderId, PaymentId, UserId};
@@ -28,10 +28,16 @@ pub fn orders_of_user<S: Read>(
 }
 
 /// Returns the changes with which the next payment of a live order will be rejected.
-pub fn unseen_changes<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<TicketChange>, StoreError> {
+pub fn unseen_changes<S: Read>(
+    state: &State<S>,
+    last_show: &mut LastShow,
+    id: OrderId,
+    order: &Order,
+) -> Result<Vec<TicketChange>, StoreError> {
     let mut shows = Vec::new();
     for show in &order.shows {
-        shows.push((*show, state.row_required(Table::Shows, show.as_bytes())?));
+        let row = last_show.required(state, *show)?;
+        shows.extend(row.moved.is_some().then(|| (*show, row.clone())));
     }
     unseen_in(id, order, &shows, |ticket| ticket_required(state, ticket))
 }

@@ -47,6 +47,11 @@ pub(super) fn ticket_required<S: Read>(state: &State<S>, id: TicketId) -> Result
 pub struct LastShow(Option<(ShowId, Show)>);
 
 impl LastShow {
+    /// Begins with a show that the caller has read from the same state.
+    pub fn new(id: ShowId, show: Show) -> LastShow {
+        LastShow(Some((id, show)))
+    }
+
     /// Returns a show that another row refers to, even if it was deleted.
     pub fn required<S: Read>(&mut self, state: &State<S>, id: ShowId) -> Result<&Show, StoreError> {
         let last = match self.0.take() {

@@ -98,16 +98,21 @@ pub(super) fn find(state: &Ledger, token: &str) -> Result<Option<(KeyHolder, Api
 }
 
 /// Returns the holder of a token's key, if the key is valid. Returns 403 if the key's scopes do not satisfy `need`.
-pub(super) async fn look_up(app: &App, token: &str, need: Need) -> Result<Option<(KeyHolder, ApiKey)>, ApiError> {
+pub(super) async fn look_up(
+    app: &App,
+    token: &str,
+    mut found: Option<(KeyHolder, ApiKey)>,
+    need: Need,
+) -> Result<Option<(KeyHolder, ApiKey)>, ApiError> {
     if owner(token).is_none() {
         return Ok(None);
     }
-    let find = |state: &Ledger| find(state, token);
-    let found = match app.read(Consistency::Stale, find).await?.value {
-        Some(found) => Some(found),
-        // A key that was just created may not be replicated to this node yet.
-        None => app.read(Consistency::Linearizable, find).await?.value,
-    };
+    // A key that was just created may not be replicated to this node yet.
+    for consistency in [Consistency::Stale, Consistency::Linearizable] {
+        if found.is_none() {
+            found = app.read(consistency, |state| find(state, token)).await?.value;
+        }
+    }
     let Some((holder, key)) = found else { return Ok(None) };
     let need = if need == Need::DoorCodes && is_legacy(token) { Need::Read } else { need };
     need.check(key.scopes)?;

@@ -1,56 +1,69 @@
 //! Decides whose budget a request uses. This runs before rate limiting, so it verifies at most one signature, and
 //! contacts no other node.
 
-use holdfast_ledger::entities::{Principal, SignedIn, Workplace};
+use holdfast_ledger::entities::{ApiKey, KeyHolder, Principal, Workplace};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::request::Parts;
 
-use super::{SessionState, api_key, standing, token_of};
+use super::{SessionState, api_key, state_of_token, token_of};
 use crate::app::limits::{Client, ClientKind, Peer};
+use crate::app::token::Verified;
 use crate::app::{App, Ledger};
 use crate::extract::gate_token;
 
-pub async fn of(app: &App, peer: Peer, parts: &Parts) -> Client {
-    let (kind, principal) = kind(app, parts).await.unwrap_or((ClientKind::Visitor, None));
-    let is_approved = match principal {
-        Some(principal) => {
-            app.node.read(Consistency::Stale, |state| is_approved(state, principal)).await.unwrap_or(false)
-        }
-        None => false,
-    };
-    Client { network: peer.network(), kind, is_approved }
+/// The holder of a request's budget, and the API key that was looked up to find it.
+pub struct Sender {
+    pub client: Client,
+    pub key: Option<(KeyHolder, ApiKey)>,
 }
 
-/// Returns the kind of a client who is no visitor, with the user of a key or a session.
-async fn kind(app: &App, parts: &Parts) -> Option<(ClientKind, Option<Principal>)> {
+pub async fn of(app: &App, peer: Peer, parts: &Parts) -> Sender {
+    with_credential(app, peer, parts).await.unwrap_or(Sender { client: peer.into(), key: None })
+}
+
+/// Returns the sender if they are a gate, have an API key, or are staff.
+async fn with_credential(app: &App, peer: Peer, parts: &Parts) -> Option<Sender> {
+    let client = |kind, is_approved| Client { network: peer.network(), kind, is_approved };
     if let Some(token) = gate_token::of(parts) {
         let (_, gate) = app.node.read(Consistency::Stale, |state| gate_token::find(state, token)).await.ok()??;
-        return gate.revoked_ms.is_none().then_some((ClientKind::Gate, None));
+        return gate.revoked_ms.is_none().then_some(Sender { client: client(ClientKind::Gate, false), key: None });
     }
     let (token, _) = token_of(app, &parts.headers)?;
     if api_key::is_token(token) {
-        let (holder, key) = app.node.read(Consistency::Stale, |state| api_key::find(state, token)).await.ok()??;
-        let principal = Principal { user: holder.user, workplace: key.workplace() };
-        return key.scopes.sell.then_some((ClientKind::SellerKey, Some(principal)));
+        let read = |state: &Ledger| {
+            let Some((holder, key)) = api_key::find(state, token)? else { return Ok(None) };
+            let principal = Principal { user: holder.user, workplace: key.workplace() };
+            let client = if key.scopes.sell {
+                client(ClientKind::SellerKey, is_approved(state, principal)?)
+            } else {
+                peer.into()
+            };
+            Ok(Some(Sender { client, key: Some((holder, key)) }))
+        };
+        return app.node.read(Consistency::Stale, read).await.ok()?;
     }
-    let signed_in = match app.tokens.remembered(token) {
-        Some(verified) => verified.signed_in,
+    let verified = match app.tokens.remembered(token) {
+        Some(verified) => verified,
         None => {
             let key_id = app.tokens.key_id(token)?;
             let key = app.node.read(Consistency::Stale, |state| query::node_key(state, &key_id)).await.ok()??;
-            app.tokens.verify(token, &key_id, &key.public_key)?.signed_in
+            app.tokens.verify(token, &key_id, &key.public_key)?
         }
     };
-    let staff = (ClientKind::Staff, Some(Principal { user: signed_in.user, workplace: Workplace::Chosen }));
-    app.node.read(Consistency::Stale, |state| is_staff(state, signed_in)).await.ok()?.then_some(staff)
+    let read = |state: &Ledger| {
+        let principal = Principal { user: verified.signed_in.user, workplace: Workplace::Chosen };
+        is_staff(state, &verified)?.then(|| is_approved(state, principal)).transpose()
+    };
+    let is_approved = app.node.read(Consistency::Stale, read).await.ok()??;
+    Some(Sender { client: client(ClientKind::Staff, is_approved), key: None })
 }
 
-fn is_staff(state: &Ledger, signed_in: SignedIn) -> Result<bool, StoreError> {
-    let user = signed_in.user;
+fn is_staff(state: &Ledger, verified: &Verified) -> Result<bool, StoreError> {
+    let user = verified.signed_in.user;
     let has_work = query::organiser(state, user)?.shows > 0 || !query::memberships(state, user)?.is_empty();
-    Ok(has_work && matches!(standing(state, signed_in)?, SessionState::Holds))
+    Ok(has_work && matches!(state_of_token(state, verified)?, SessionState::Holds))
 }
 
 /// Returns whether a user may issue the tickets of any approved organiser.

@@ -170,7 +170,9 @@ enum SessionState {
 }
 
 /// Authenticates a request. Every request passes through here, so no route can forget to check an API key's scopes.
-pub async fn identify(app: &App, parts: &Parts) -> Identity {
+///
+/// `key` is the request's API key, if the rate limits have just looked it up.
+pub async fn identify(app: &App, parts: &Parts, key: Option<(KeyHolder, ApiKey)>) -> Identity {
     let Some((token, by_cookie)) = token_of(app, &parts.headers) else { return Identity::Anonymous };
     if !by_cookie && app.tokens.remembered(token).is_none() && is_service_token(token) {
         return match verify_service(app, token).await {
@@ -180,7 +182,8 @@ pub async fn identify(app: &App, parts: &Parts) -> Identity {
     }
     let found = if !by_cookie && api_key::is_token(token) {
         let need = app.routes.of(parts).need;
-        api_key::look_up(app, token, need).await.map(|found| found.map(|holder| Caller::program(holder, app.now_s())))
+        let found = api_key::look_up(app, token, key, need).await;
+        found.map(|found| found.map(|holder| Caller::program(holder, app.now_s())))
     } else {
         look_up_token(app, token).await.map(|found| found.map(|verified| Caller::new(&verified, by_cookie)))
     };
@@ -280,24 +283,25 @@ async fn key_of(app: &App, token: &str) -> Result<Option<(String, Vec<u8>)>, Api
 
 /// Returns whether a token's session is still valid, and its key still trusted, as far as this node knows.
 async fn counts(app: &App, verified: &Verified) -> Result<bool, ApiError> {
-    let find = |state: &Ledger| {
-        // A page makes several requests, mostly at one index.
-        let index = state.meta().index;
-        if index > 0 && verified.valid_at.load(Ordering::Relaxed) == index {
-            return Ok(SessionState::Holds);
-        }
-        let session = standing(state, verified.signed_in)?;
-        if !matches!(session, SessionState::Holds) {
-            return Ok(session);
-        }
-        // A key that this node has not applied yet is not retired: it has just verified the token.
-        if query::node_key(state, &verified.key_id)?.is_some_and(|key| key.retired_ms.is_some()) {
-            return Ok(SessionState::Over);
-        }
-        verified.valid_at.store(index, Ordering::Relaxed);
-        Ok(SessionState::Holds)
-    };
-    settled(app, verified.signed_in, find).await
+    settled(app, verified.signed_in, |state| state_of_token(state, verified)).await
+}
+
+fn state_of_token(state: &Ledger, verified: &Verified) -> Result<SessionState, StoreError> {
+    // A request looks its token up several times, and a page makes several requests, mostly at one index.
+    let index = state.meta().index;
+    if index > 0 && verified.valid_at.load(Ordering::Relaxed) == index {
+        return Ok(SessionState::Holds);
+    }
+    let session = standing(state, verified.signed_in)?;
+    if !matches!(session, SessionState::Holds) {
+        return Ok(session);
+    }
+    // A key that this node has not applied yet is not retired: it has just verified the token.
+    if query::node_key(state, &verified.key_id)?.is_some_and(|key| key.retired_ms.is_some()) {
+        return Ok(SessionState::Over);
+    }
+    verified.valid_at.store(index, Ordering::Relaxed);
+    Ok(SessionState::Holds)
 }
 
 /// Returns whether a session or an API key is still valid, as far as this node knows.

@@ -264,19 +264,22 @@ pub async fn issue_tickets(
         overdraft.check()?;
     }
     let command = sent.command(show)?;
-    precheck(&app, &caller, show, Permission::Issue).await?;
+    let permitted = precheck(&app, &caller, show, Permission::Issue).await?;
     let (status, tickets) = match &command {
         Command::IssueTickets(issue) => (StatusCode::CREATED, issue.items.len()),
         Command::IssueOrHold { order, .. } => (StatusCode::CREATED, order.items.len()),
         _ => (StatusCode::OK, 0),
     };
     // A sale at the counter must not wait for the bulk work of colleagues at the same address.
-    if tickets > PARTY_MAX && !address_quota::is_approved(&app, &caller, show).await? {
-        limited.bulk_rows(&app, &caller, tickets).await?;
-    }
-    if sent.email.is_some() {
-        let limited = address_quota::of_box_office(&app, &caller, limited, show).await?;
-        address_quota::take_email_once(&app, &caller, limited, &headers).await?;
+    let is_bulk = tickets > PARTY_MAX;
+    let counts_email = sent.email.is_some() && limited.0.is_some();
+    if (is_bulk || counts_email) && !address_quota::is_approved(&app, &caller, &permitted).await? {
+        if is_bulk {
+            limited.bulk_rows(&app, &caller, tickets).await?;
+        }
+        if counts_email {
+            address_quota::take_email_once(&app, &caller, limited, &headers).await?;
+        }
     }
     // A session that sells at the counter names its own language, and not the buyer's.
     let is_for_buyer = caller.is_program() || sent.method.is_none() || sent.order_id.is_some();

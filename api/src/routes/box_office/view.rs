@@ -9,7 +9,7 @@ use holdfast_events::wire::refunds::RefundState;
 use holdfast_ledger::entities::{Order, Permission, Principal, Show};
 use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::outcome::Refusal;
-use holdfast_ledger::query;
+use holdfast_ledger::query::{self, LastShow};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
@@ -29,11 +29,13 @@ pub async fn permitted(app: &App, caller: &Caller, id: ShowId, permission: Permi
 }
 
 /// Checks a permission that the ledger checks again with the caller's command. So only a rejection contacts the leader.
-pub async fn precheck(app: &App, caller: &Caller, id: ShowId, permission: Permission) -> Result<(), ApiError> {
-    if app.is_ready() && read_permitted(app, caller, id, permission, Consistency::Stale).await.is_ok() {
-        return Ok(());
+pub async fn precheck(app: &App, caller: &Caller, id: ShowId, permission: Permission) -> Result<Show, ApiError> {
+    if app.is_ready()
+        && let Ok(show) = read_permitted(app, caller, id, permission, Consistency::Stale).await
+    {
+        return Ok(show);
     }
-    permitted(app, caller, id, permission).await.map(drop)
+    permitted(app, caller, id, permission).await
 }
 
 async fn read_permitted(
@@ -86,12 +88,21 @@ pub struct ShowOrder {
 }
 
 impl ShowOrder {
-    pub fn read(state: &Ledger, reader: Reader, (id, order): (OrderId, Order)) -> Result<ShowOrder, StoreError> {
+    pub fn read(state: &Ledger, reader: Reader, order: (OrderId, Order)) -> Result<ShowOrder, StoreError> {
+        ShowOrder::read_after(state, LastShow::default(), reader, order)
+    }
+
+    fn read_after(
+        state: &Ledger,
+        last_show: LastShow,
+        reader: Reader,
+        (id, order): (OrderId, Order),
+    ) -> Result<ShowOrder, StoreError> {
         let address = |user: UserId| -> Result<Option<String>, StoreError> {
             Ok(query::personal(state, user)?.map(|personal| personal.email).filter(|email| !email.is_empty()))
         };
         let (show, mut own, mut organiser) = (reader.show, Vec::new(), None);
-        let details = OrderDetails::read(state, &[(id, &order)])?;
+        let details = OrderDetails::read_after(state, last_show, &[(id, &order)])?;
         for line in &order.lines {
             let Some(ticket) = details.ticket(line.ticket).filter(|it| it.show == Some(show)) else { continue };
             if ticket.allocation.is_none() && ticket.seller != query::workplace(state, reader.principal)? {
@@ -171,14 +182,17 @@ pub async fn respond_to_command(
     // The ledger replays a command for its key, also to a member who has been removed since. They learn that it
     // was done, but not who has the order now.
     let read = |state: &Ledger| {
-        let organiser = query::show(state, reader.show)?.and_then(|show| show.organiser);
+        let show = query::show(state, reader.show)?;
+        let organiser = show.as_ref().and_then(|show| show.organiser);
         let is_staff =
             organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::FindOrders))?;
         let order = match organiser {
-            Some(_) => ShowOrder::find(state, reader, id)?,
+            Some(_) => query::order_of_show(state, reader.show, id)?,
             // A seller has refunded their loose tickets.
-            None => query::order(state, id)?.map(|order| ShowOrder::read(state, reader, (id, order))).transpose()?,
+            None => query::order(state, id)?,
         };
+        let last_show = show.map(|show| LastShow::new(reader.show, show)).unwrap_or_default();
+        let order = order.map(|order| ShowOrder::read_after(state, last_show, reader, (id, order))).transpose()?;
         Ok(order.map(|order| ShowOrder { hides_people: !is_staff, ..order }))
     };
     let seen = app.read_own(done.index, read).await?;
