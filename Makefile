@@ -70,7 +70,7 @@ unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCRE
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit tidy setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
-.PHONY: bench-payouts bench-drill bench-stadium
+.PHONY: bench-payouts bench-drill bench-stadium bench-crowd
 
 run: INCREMENTAL :=
 run: tools-run build
@@ -224,16 +224,18 @@ RELEASE := $(CARGO_TARGET_DIR)/release
 MEASURED := $(or $(OF),$(RELEASE)/holdfast)
 WRITE := $(if $(OF),,--write docs/results/BENCHMARKS.md)
 BENCH_SALE = "$(RELEASE)/holdfast" bench sale --holdfast "$(MEASURED)" $(WRITE)
-bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-drill bench-greedy bench-orders bench-stadium
+bench: bench-cost bench-compare bench-sale bench-room bench-crowd bench-failover bench-archive bench-drill bench-greedy bench-orders \
+	bench-stadium
 
 bench-build: setup-release tools-bench tools-run
 	$(RELEASE_ENV) cargo build --release --locked -p holdfast
 	$(RELEASE_ENV) cargo build --release --locked -p holdfast-bench
 
-# Holdfast, PostgreSQL and etcd in turns. ONLY=standing,adjacent measures single workloads, and only prints their tables.
+# Holdfast, PostgreSQL and etcd in turns. ONLY=standing,adjacent measures single workloads, and PAIR=1 only three nodes and the
+# replicated PostgreSQL. Both only print their tables.
 bench-compare: bench-build
 	"$(RELEASE)/holdfast-bench" compare --holdfast "$(MEASURED)" \
-		$(if $(QUICK),--rounds 2 --clients 64) $(if $(ONLY),--only $(ONLY),$(WRITE))
+		$(if $(QUICK),--rounds 2 --clients 64) $(if $(ONLY),--only $(ONLY)) $(if $(PAIR),--pair) $(if $(ONLY)$(PAIR),,$(WRITE))
 
 # The provider allows 19 purchases per second, so only a sale without its latencies has a whole stadium.
 bench-sale: bench-build
@@ -243,6 +245,10 @@ bench-sale: bench-build
 bench-room: bench-build
 	$(BENCH_SALE) --room --capacity 19 --load 2 --seconds 90
 	$(BENCH_SALE) --room --capacity 19 --load 2 --seconds 90 --payments 3
+
+# What viewers, losers and the door's staff cost those who buy.
+bench-crowd: bench-build
+	$(BENCH_SALE) --crowd $(if $(QUICK),--seconds 20 --rounds 2)
 
 bench-failover: bench-build
 	"$(RELEASE)/holdfast-bench" failover --holdfast "$(MEASURED)" --times $(if $(QUICK),5,10) $(WRITE)

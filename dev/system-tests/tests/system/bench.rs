@@ -68,6 +68,26 @@ fn buyers_get_their_tickets_through_a_waiting_room() {
     assert!(part["tickets_sold"].as_u64() >= Some(2), "{part}");
 }
 
+/// The benchmark itself fails unless its crowd has done its work.
+#[test]
+fn a_crowd_looks_loses_and_searches_while_winners_buy() {
+    let dir = TestDir::new();
+    let page = dir.path().join("page.md");
+    let markers = ["begin", "end"].map(|place| format!("<!-- holdfast bench sale with a crowd: {place} -->\n"));
+    fs::write(&page, markers.concat()).expect("written");
+    let shop = "--seats 50 --standing 1000 --instant --capacity 2 --seconds 2";
+    let report =
+        sale(&format!("{shop} --crowd --rounds 1 --viewers 4 --losers 2 --guests 3 --write {}", page.display()));
+    let crowd = &report["crowd"];
+    // The front page's two viewers also come for the count of rows.
+    assert_eq!([&crowd["changes_seen"], &crowd["streams_rejected"]], [4, 0], "{report}");
+    assert_eq!([&crowd["losers"]["served"], &crowd["searches"]["served"]], [10, 4], "{report}");
+    assert!(crowd["polls"]["served"].as_u64() >= Some(2), "{report}");
+    assert!(report["checkout_streams"].as_u64() > Some(0) && report["checkout_streams_rejected"] == 0, "{report}");
+    let page = fs::read_to_string(page).expect("the page");
+    assert!(page.contains("| whole crowd ") && page.contains("| rows read for a lock with 2 viewers"), "{page}");
+}
+
 #[test]
 fn the_benchmark_of_shows_measures_every_request() {
     let output = holdfast(&["bench", "shows", "--seats", "1000", "--shows", "20"]);

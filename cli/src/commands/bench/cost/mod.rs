@@ -87,6 +87,7 @@ async fn measure(args: &CostArgs, dir: &Path, report: &mut Report) -> Result<(),
     let plan = SitePlan {
         program: args.holdfast.clone().unwrap_or(own),
         nodes: 3,
+        trusts_proxy: false,
         broker: Some(broker),
         conditions: Conditions { has_latency: true, ..Conditions::LIVE },
         payments: 1,

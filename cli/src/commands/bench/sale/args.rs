@@ -50,6 +50,22 @@ pub struct SaleArgs {
     /// Put a waiting room before each load. Those who still wait in it 15 seconds after the load give up
     #[arg(long)]
     pub room: bool,
+    /// Measure instead what a crowd costs those who buy. Buyers arrive at the capacity [default: the provider's rate],
+    /// for --seconds with the crowd and as long without it
+    #[arg(long, conflicts_with_all = ["room", "load"])]
+    pub crowd: bool,
+    /// Viewers in the crowd: half at the front page, and half at a seat map
+    #[arg(long, requires = "crowd", default_value_t = 2_000, value_name = "N", value_parser = value_parser!(u32).range(2..=20_000))]
+    pub viewers: u32,
+    /// Losers in the crowd for each buyer
+    #[arg(long, requires = "crowd", default_value_t = 10, value_name = "N", value_parser = value_parser!(u32).range(1..=100))]
+    pub losers: u32,
+    /// Guests among whom the door's staff search while the crowd is there
+    #[arg(long, requires = "crowd", default_value_t = 2_200, value_name = "N", value_parser = value_parser!(u32).range(1..=9_000))]
+    pub guests: u32,
+    /// How often the crowd comes and goes
+    #[arg(long, requires = "crowd", default_value_t = 4, value_name = "N", value_parser = value_parser!(u32).range(1..=10))]
+    pub rounds: u32,
     /// The nats-server binary [default: the one that setup installed, or that is in PATH; else no broker]
     #[arg(long, value_name = "FILE")]
     pub nats_server: Option<PathBuf>,

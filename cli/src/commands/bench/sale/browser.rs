@@ -3,20 +3,26 @@
 //! After 429 or 502 to 504 it waits for `Retry-After` and retries, with the same idempotency key.
 
 use std::collections::BTreeMap;
-use std::io;
+use std::io::{self, Read};
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use flate2::bufread::GzDecoder;
 use holdfast_measure::http::{Response, exchange};
 use http_body_util::{BodyExt, Full};
-use hyper::header::{ACCEPT, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, RETRY_AFTER, SET_COOKIE};
+use hyper::body::Incoming;
+use hyper::header::{
+    ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, RETRY_AFTER,
+    SET_COOKIE,
+};
 use hyper::{Method, Request};
 use serde::Serialize;
 use tokio::time::{Instant, sleep, timeout_at};
 
-use super::pool::Pool;
+use super::pool::{Connection, Pool};
 
 /// The backoff after a rejection without `Retry-After`.
 const BACKOFF: Duration = Duration::from_secs(1);
@@ -57,12 +63,35 @@ pub struct Browser {
     cookies: BTreeMap<String, String>,
     /// The values of [`HIDDEN`] on the last page that had them.
     hidden: [String; 2],
+    /// The address that a proxy forwards. `None`: loopback, which has no limits.
+    address: Option<Ipv4Addr>,
+    /// It inflates only so much of a compressed response, which saves the benchmark's CPU time.
+    pub inflated_bytes_max: u64,
     pub rejections: Vec<Rejection>,
 }
 
 impl Browser {
     pub fn new(pool: Arc<Pool>) -> Browser {
-        Browser { pool, cookies: BTreeMap::new(), hidden: Default::default(), rejections: Vec::new() }
+        Browser {
+            pool,
+            cookies: BTreeMap::new(),
+            hidden: Default::default(),
+            address: None,
+            inflated_bytes_max: u64::MAX,
+            rejections: Vec::new(),
+        }
+    }
+
+    /// Returns a browser that accepts gzip, and whose address a trusted proxy forwards.
+    pub fn remote(pool: Arc<Pool>, address: Ipv4Addr) -> Browser {
+        Browser { address: Some(address), ..Browser::new(pool) }
+    }
+
+    /// Sends one request without retries, as a page's script does.
+    pub async fn fetch(&mut self, deadline: Instant, path: &str) -> Option<Response> {
+        let mut request = self.request(Method::GET, path, String::new());
+        request.headers_mut().remove(ACCEPT);
+        timeout_at(deadline, self.attempt(request)).await.ok()?.ok()
     }
 
     /// Opens a page. Returns `None` if all attempts until `deadline` were rejected.
@@ -100,17 +129,22 @@ impl Browser {
         self.send(step, deadline, request).await
     }
 
-    /// Returns a future that follows a live stream until it is dropped.
-    pub fn follow(&self, path: &str, streams: Arc<Streams>) -> impl Future<Output = ()> + use<> {
+    /// Returns a future that opens a live stream, unless it is rejected. The stream ends with its connection.
+    pub fn open_stream(&self, path: &str) -> impl Future<Output = Option<(Connection, Incoming)>> + use<> {
         let (pool, mut request) = (self.pool.clone(), self.request(Method::GET, path, String::new()));
         request.headers_mut().remove(ACCEPT);
         async move {
-            let opened = async {
-                let mut connection = pool.connect().await.ok()?;
-                connection.sender.ready().await.ok()?;
-                let response = connection.sender.send_request(request).await.ok()?;
-                response.status().is_success().then(|| (connection, response.into_body()))
-            };
+            let mut connection = pool.connect().await.ok()?;
+            connection.sender.ready().await.ok()?;
+            let response = connection.sender.send_request(request).await.ok()?;
+            response.status().is_success().then(|| (connection, response.into_body()))
+        }
+    }
+
+    /// Returns a future that follows a live stream until it is dropped.
+    pub fn follow(&self, path: &str, streams: Arc<Streams>) -> impl Future<Output = ()> + use<> {
+        let opened = self.open_stream(path);
+        async move {
             let Some((_connection, mut events)) = opened.await else {
                 streams.rejected.fetch_add(1, Ordering::Relaxed);
                 return;
@@ -129,7 +163,7 @@ impl Browser {
         loop {
             let (sent, request) = (Instant::now(), request(self));
             let backoff = match timeout_at(deadline, self.attempt(request)).await.ok()? {
-                Ok(response) if !matches!(response.status.as_u16(), 429 | 502..=504) => return Some(response),
+                Ok(response) if !is_rejection(&response) => return Some(response),
                 Ok(response) => {
                     self.rejections.push(Rejection { step, status: response.status.as_u16(), latency: sent.elapsed() });
                     header(&response, RETRY_AFTER).parse().map_or(BACKOFF, Duration::from_secs).max(BACKOFF_MIN)
@@ -145,8 +179,13 @@ impl Browser {
 
     async fn attempt(&mut self, request: Request<Full<Bytes>>) -> io::Result<Response> {
         let mut connection = self.pool.connect().await?;
-        let response = exchange(&mut connection.sender, request).await.map_err(io::Error::other)?;
+        let mut response = exchange(&mut connection.sender, request).await.map_err(io::Error::other)?;
         self.pool.keep(connection);
+        if header(&response, CONTENT_ENCODING) == "gzip" {
+            let mut body = Vec::new();
+            GzDecoder::new(&response.body[..]).take(self.inflated_bytes_max).read_to_end(&mut body)?;
+            response.body = body.into();
+        }
         let cookies = response.headers.get_all(SET_COOKIE).into_iter();
         let cookies = cookies.filter_map(|cookie| cookie.to_str().ok()?.split(';').next()?.split_once('='));
         self.cookies.extend(cookies.map(|(name, value)| (name.to_string(), value.to_string())));
@@ -165,11 +204,19 @@ impl Browser {
             let cookies: Vec<String> = self.cookies.iter().map(|(name, value)| format!("{name}={value}")).collect();
             request = request.header(COOKIE, cookies.join("; "));
         }
+        if let Some(address) = self.address {
+            request = request.header("x-forwarded-for", address.to_string()).header(ACCEPT_ENCODING, "gzip");
+        }
         if method == Method::POST {
             request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
         }
         request.method(method).body(Full::from(body)).expect("paths and cookies come from our own nodes")
     }
+}
+
+/// Returns whether a response asks for a retry.
+pub fn is_rejection(response: &Response) -> bool {
+    matches!(response.status.as_u16(), 429 | 502..=504)
 }
 
 /// Returns a header of a response; empty if it has none.

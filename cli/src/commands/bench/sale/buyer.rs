@@ -189,7 +189,8 @@ impl Buyer {
     }
 }
 
-fn expect(step: Step, response: Option<Response>, status: StatusCode) -> Result<Response, Exit> {
+/// Returns the response if it has this status.
+pub fn expect(step: Step, response: Option<Response>, status: StatusCode) -> Result<Response, Exit> {
     match response {
         Some(response) if response.status == status => Ok(response),
         Some(response) => Err(Exit::Failed(format!("{} at {step:?}", response.status.as_u16()))),

@@ -7,6 +7,8 @@
 //! 2. A few buyers at a time buy until nothing is left. Their throughput is the capacity.
 //! 3. For each load, buyers arrive at that multiple of the capacity, even if earlier ones still wait ([`on_sale`]).
 //!
+//! With `--crowd`, it measures the cost of a [`crowd`] instead.
+//!
 //! The benchmark shares the machine with the processes. It reports its own CPU time, and how late it let buyers arrive.
 
 mod args;
@@ -15,6 +17,7 @@ mod browser;
 pub(super) mod buyer;
 mod chart;
 mod cost;
+mod crowd;
 mod mailbox;
 mod on_sale;
 mod pool;
@@ -37,6 +40,9 @@ use report::Report;
 use site::{Site, SitePlan};
 
 pub async fn run(args: SaleArgs) -> Result<(), Failure> {
+    if args.crowd {
+        return crowd::run(args).await;
+    }
     let (section, _) = args.section();
     let page = args.write.as_deref().map(|path| Page::open(path, section)).transpose()?;
     let mut report = Report::default();

@@ -30,6 +30,11 @@ impl Pool {
         Pool { target, permits, idle: Mutex::default(), idle_max }
     }
 
+    /// Returns a pool for the same node and with the same bounds.
+    pub fn empty_copy(&self) -> Pool {
+        Pool::new(self.target.clone(), self.permits.clone(), self.idle_max)
+    }
+
     /// Returns an idle connection, or a new one if there is none.
     pub async fn connect(&self) -> io::Result<Connection> {
         if let Some(connection) = self.reuse() {

@@ -77,6 +77,8 @@ impl CpuUs {
 pub struct SitePlan {
     pub program: PathBuf,
     pub nodes: usize,
+    /// Whether the nodes take a visitor's address from `X-Forwarded-For`.
+    pub trusts_proxy: bool,
     /// The nats-server program; `None` for nodes alone.
     pub broker: Option<PathBuf>,
     /// Those of the provider. With its latency, the mail server has one too.
@@ -103,6 +105,7 @@ impl SitePlan {
         Ok(SitePlan {
             program,
             nodes: args.nodes as usize,
+            trusts_proxy: args.crowd,
             broker,
             conditions: args.conditions(),
             payments: args.payments as usize,
@@ -152,6 +155,11 @@ impl Site {
     /// Returns a new browser. Buyers are spread over the nodes by their number, and stay with theirs.
     pub fn browser(&self, number: usize) -> Browser {
         Browser::new(self.pools[number % self.pools.len()].clone())
+    }
+
+    /// Returns a new pool for each node, which shares no connection with other buyers.
+    pub fn new_pools(&self) -> Vec<Arc<Pool>> {
+        self.pools.iter().map(|pool| Arc::new(pool.empty_copy())).collect()
     }
 
     /// Returns whether the benchmark has a connection for another buyer.
@@ -218,7 +226,8 @@ impl Site {
 
 impl Processes {
     async fn start(plan: &SitePlan, dir: &Path, smtp: &str) -> Result<Processes, Failure> {
-        let nodes = Plan { program: plan.program.clone(), dir: dir.into(), nodes: plan.nodes, flags: Vec::new() };
+        let flags = Vec::from_iter(plan.trusts_proxy.then(|| "--trusted-proxies=127.0.0.1".to_string()));
+        let nodes = Plan { program: plan.program.clone(), dir: dir.into(), nodes: plan.nodes, flags };
         let Some(broker) = plan.broker.clone() else {
             return Ok(Processes::NodesOnly(Box::new(Cluster::start(nodes).await?)));
         };

@@ -10,12 +10,12 @@ use crate::testbed::sale::Seller;
 use crate::testbed::shows::{id_of, post};
 
 const ROW_SEATS: u32 = 50;
-const SECTION_ROWS: u32 = 20;
+const SECTION_SEATS: u32 = 1_000;
 
 /// A published show.
 pub struct Stadium {
     pub id: String,
-    organiser: Account,
+    pub organiser: Account,
 }
 
 impl Stadium {
@@ -29,6 +29,17 @@ impl Stadium {
 /// Creates and publishes a show with a seated and a standing category. It has a new organiser,
 /// because a session ends after a quarter of an hour.
 pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> Result<Stadium, Failure> {
+    publish_in_sections(site, seats, SECTION_SEATS, standing, has_room).await
+}
+
+/// Like [`publish`], with so many seats in a section. Sections are numbered from 1.
+pub async fn publish_in_sections(
+    site: &Site,
+    seats: u32,
+    section_seats: u32,
+    standing: u32,
+    has_room: bool,
+) -> Result<Stadium, Failure> {
     let name = format!("{:08x}", rand::random::<u32>());
     let organiser = Seller::sign_up(&site.client, &format!("{name}@holdfast.example"), "bench-password").await?;
     let profile =
@@ -47,8 +58,9 @@ pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> 
     let categories = format!("/api/shows/{id}/categories");
     if seats > 0 {
         let category = id_of(&send(categories.clone(), Some(json!({ "name": "Seats", "price": "80.00" }))).await?);
-        let rows: Vec<Value> = (0..seats.div_ceil(ROW_SEATS)).map(|number| row(&category, number, seats)).collect();
-        for section in rows.chunks(SECTION_ROWS as usize) {
+        let section_rows = section_seats / ROW_SEATS;
+        let rows = (0..seats.div_ceil(ROW_SEATS)).map(|number| row(&category, number, seats, section_rows));
+        for section in rows.collect::<Vec<Value>>().chunks(section_rows as usize) {
             send(format!("/api/shows/{id}/seats"), Some(json!({ "segments": section }))).await?;
         }
     }
@@ -65,8 +77,8 @@ pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> 
 }
 
 /// Returns row `number` of a stadium with `seats` in all.
-fn row(category: &str, number: u32, seats: u32) -> Value {
+fn row(category: &str, number: u32, seats: u32, section_rows: u32) -> Value {
     let labels: Vec<String> = (1..=ROW_SEATS.min(seats - number * ROW_SEATS)).map(|seat| seat.to_string()).collect();
-    let (section, row) = ((number / SECTION_ROWS + 1).to_string(), (number % SECTION_ROWS + 1).to_string());
+    let (section, row) = ((number / section_rows + 1).to_string(), (number % section_rows + 1).to_string());
     json!({ "categoryId": category, "section": section, "row": row, "seats": labels })
 }
