@@ -78,7 +78,8 @@ fn guide(document: &Value) -> String {
                 Some((name, _)) if name == "service" => "a service",
                 Some((_, roles)) => roles[0].as_str().unwrap_or("signed in"),
             };
-            let what = operation["description"].as_str().expect("a description").replace('|', "\\|");
+            let description = operation["description"].as_str().expect("a description");
+            let what = first_sentence(description).replace('|', "\\|");
             let codes =
                 codes(&operation["x-error-codes"]).map(|code| format!("`{code}`")).collect::<Vec<_>>().join(" ");
             text += &format!("| `{} {path}` | {who} | {what} | {codes} |\n", method.to_uppercase());
@@ -93,6 +94,10 @@ fn guide(document: &Value) -> String {
         }
     }
     text
+}
+
+fn first_sentence(text: &str) -> &str {
+    text.find(". ").map_or(text, |end| &text[..=end])
 }
 
 fn codes(list: &Value) -> impl Iterator<Item = &str> {
