@@ -11,7 +11,7 @@
 
 mod admission;
 pub mod batch;
-mod gather;
+mod next_batch;
 mod pace;
 mod queue;
 mod slow;
@@ -37,7 +37,7 @@ use crate::types::{NodeId, NodeRecord, Payload, TypeConfig};
 use crate::witness::{self, Step};
 use admission::AdmissionControl;
 use batch::Group;
-use gather::{Batch, LastBatches};
+use next_batch::Batch;
 use pace::InFlight;
 use slow::SlowLog;
 
@@ -219,7 +219,6 @@ async fn run<C: Replicator>(
     let slow = SlowLog::new(settings.slow_operation_ms);
     let mut in_flight = InFlight::new();
     let mut first = None;
-    let mut last = LastBatches::default();
     loop {
         if first.is_none() {
             first = tokio::select! {
@@ -234,7 +233,8 @@ async fn run<C: Replicator>(
             // Other tasks that are about to propose get into this batch.
             tokio::task::yield_now().await;
         }
-        if in_flight.is_full(settings.batches_in_flight_max) {
+        let forwards = matches!(replicator.leader(), Leader::Other(..));
+        if in_flight.is_full(forwards, settings.batches_in_flight_max) {
             tokio::select! {
                 biased;
                 _ = stop.wait() => break,
@@ -243,15 +243,9 @@ async fn run<C: Replicator>(
             continue;
         }
         let Some(proposal) = first.take() else { continue };
-        let mut batch = Batch::new(proposal, &mut queue, &settings);
+        let batch = Batch::new(proposal, &mut queue, &settings);
         let now = TypeConfig::now();
         let waited = batch.proposals.iter().map(|proposal| now - proposal.at).max().unwrap_or_default();
-        if !batch.fill(&last, &mut queue, &mut in_flight, &settings, &stop).await {
-            fail_all(batch.proposals, Unavailable::Stopping);
-            first = batch.left_over;
-            break;
-        }
-        last.add(batch.commands());
         admission.left_after(waited, batch.left_over.is_some());
         first = batch.left_over;
         let (begun, submitted) =

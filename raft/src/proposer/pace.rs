@@ -4,6 +4,9 @@
 //! gathers while one is in flight. Over a slow network, a single batch would leave the connection idle most of the
 //! time. So there are more, and the lowest recent latency decides how many. The average latency would grow
 //! with the load.
+//!
+//! A follower has one more in flight. Its batches wait for the next entry at the leader, so with one alone a proposal
+//! would wait twice.
 
 use std::future::Future;
 use std::time::Duration;
@@ -19,8 +22,6 @@ const BATCHES_MIN: usize = 1;
 const BATCH_EVERY_MS: usize = 5;
 /// Time for which a measurement counts.
 const WINDOW: Duration = Duration::from_secs(5);
-/// The weight of a new measurement in the average is one part in so many.
-const AVERAGE_OF: u32 = 8;
 
 /// The batches in flight.
 pub struct InFlight<F> {
@@ -43,13 +44,8 @@ impl<F: Future<Output = Duration>> InFlight<F> {
     }
 
     /// Returns whether the next batch must wait for a response. At most `max` batches may be in flight.
-    pub fn is_full(&self, max: usize) -> bool {
-        self.batches.len() >= self.pace.batches(max)
-    }
-
-    /// Returns how far the current latency is above the lowest of the last seconds.
-    pub fn slowdown(&self) -> Duration {
-        self.pace.average.saturating_sub(self.pace.shortest())
+    pub fn is_full(&self, forwards: bool, max: usize) -> bool {
+        self.batches.len() >= (self.pace.batches() + usize::from(forwards)).min(max)
     }
 
     /// Waits until one of the batches completes.
@@ -66,18 +62,15 @@ struct Pace {
     /// The lowest latency since `since`, and in the period before.
     shortest: Option<Duration>,
     shortest_before: Option<Duration>,
-    /// The moving average of the latency.
-    average: Duration,
 }
 
 impl Pace {
     fn new() -> Pace {
-        Pace { since: TypeConfig::now(), shortest: None, shortest_before: None, average: Duration::ZERO }
+        Pace { since: TypeConfig::now(), shortest: None, shortest_before: None }
     }
 
     /// Records that a batch completed after `took`.
     fn completed(&mut self, took: Duration) {
-        self.average = (self.average * (AVERAGE_OF - 1) + took) / AVERAGE_OF;
         let now = TypeConfig::now();
         if now - self.since >= WINDOW {
             self.since = now;
@@ -90,9 +83,9 @@ impl Pace {
         self.shortest.into_iter().chain(self.shortest_before).min().unwrap_or_default()
     }
 
-    /// Returns the number of batches that may be in flight, at most `max`.
-    fn batches(&self, max: usize) -> usize {
-        (BATCHES_MIN + self.shortest().as_millis() as usize / BATCH_EVERY_MS).min(max)
+    /// Returns the number of batches that keep the network busy.
+    fn batches(&self) -> usize {
+        BATCHES_MIN + self.shortest().as_millis() as usize / BATCH_EVERY_MS
     }
 }
 
@@ -103,28 +96,25 @@ mod tests {
     #[test]
     fn a_longer_way_carries_more_batches() {
         let mut pace = Pace::new();
-        assert_eq!(pace.batches(16), 1, "nothing is known yet");
+        assert_eq!(pace.batches(), 1, "nothing is known yet");
         let ms = Duration::from_millis;
         pace.completed(ms(31));
-        assert_eq!((pace.batches(16), pace.batches(4)), (7, 4));
+        assert_eq!(pace.batches(), 7);
         pace.completed(ms(2));
         pace.completed(ms(300));
-        assert_eq!(pace.batches(16), 1, "one that waited says nothing of the way");
-        for batches in [1, 16] {
+        assert_eq!(pace.batches(), 1, "one that waited says nothing of the way");
+        for batches in [1, 61] {
             pace.since -= WINDOW;
             pace.completed(ms(300));
-            assert_eq!(pace.batches(16), batches);
+            assert_eq!(pace.batches(), batches);
         }
     }
 
     #[test]
-    fn answers_slow_down_when_the_cpus_are_busy() {
-        let mut in_flight = InFlight::<std::future::Ready<Duration>>::new();
-        assert_eq!(in_flight.slowdown(), Duration::ZERO, "nothing is known yet");
-        let ms = Duration::from_millis;
-        (0..100).for_each(|_| in_flight.pace.completed(ms(2)));
-        assert!(in_flight.slowdown() < ms(1), "every response takes as long as the quickest");
-        (0..100).for_each(|_| in_flight.pace.completed(ms(8)));
-        assert!(in_flight.slowdown() > ms(5), "{:?}", in_flight.slowdown());
+    fn no_more_batches_are_in_flight_than_the_setting_allows() {
+        let mut in_flight = InFlight::new();
+        in_flight.pace.completed(Duration::from_millis(31));
+        (0..4).for_each(|_| in_flight.push(std::future::ready(Duration::ZERO)));
+        assert!(in_flight.is_full(true, 4) && !in_flight.is_full(false, 5));
     }
 }

@@ -194,6 +194,35 @@ async fn a_follower_forwards_once_and_takes_no_second_hop() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_follower_forwards_a_second_batch_before_the_first_has_its_response() {
+    let fake = Fake::following();
+    fake.silent.store(true, Ordering::Relaxed);
+    let proposer = Proposer::start(fake.clone(), &Settings::default(), Stop::default());
+    for (mark, forwarded) in [(1, 1), (2, 2), (3, 2)] {
+        let proposer = proposer.clone();
+        tokio::spawn(async move { proposer.propose(group(&[mark]), false).await });
+        tokio::time::sleep(Duration::from_millis(1)).await;
+        assert_eq!(fake.forwarded.load(Ordering::Relaxed), forwarded);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_proposal_after_a_full_and_slow_entry_waits_for_no_others() {
+    let fake = Fake::leading();
+    let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
+    proposer.propose(group(&[1]), false).await.unwrap();
+    fake.gate.forget_permits(1_000_000);
+    let (slow, ()) = tokio::join!(proposer.propose(group(&[2; 50]), false), async {
+        tokio::time::sleep(Duration::from_millis(20)).await;
+        fake.gate.add_permits(2);
+    });
+    slow.unwrap();
+    let begun = tokio::time::Instant::now();
+    proposer.propose(group(&[3]), false).await.unwrap();
+    assert_eq!(begun.elapsed(), Duration::ZERO, "the paused clock runs only for a timer");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_forwarded_group_that_found_no_leader_is_tried_again() {
     let fake = Fake::following();
     fake.forwards.lock().unwrap().extend([
@@ -309,7 +338,8 @@ async fn a_proposal_after_the_stop_is_rejected() {
 async fn proposals_to_a_silent_leader_fail_on_failover() {
     let fake = Fake::following();
     fake.silent.store(true, Ordering::Relaxed);
-    let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
+    let settings = Settings { batches_in_flight_max: 1, ..settings() };
+    let proposer = Proposer::start(fake.clone(), &settings, Stop::default());
     let proposed = |mark| {
         let proposer = proposer.clone();
         tokio::spawn(async move { proposer.propose(group(&[mark]), false).await })
