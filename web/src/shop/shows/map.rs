@@ -11,6 +11,7 @@ use holdfast_api::model::seat_maps::{MapView, VenuePictureView};
 use holdfast_language::t;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 
+use super::drawn_seats::{DrawnSeat, DrawnSeats, Seats};
 use super::groups::price_minor;
 use super::legend::{Legend, PriceClass, Swatch};
 use super::open_plan::NumberedSeats;
@@ -77,6 +78,8 @@ pub struct SeatMap {
     is_preview: bool,
     /// Present at the box office. The map is then part of its form.
     staff: Option<StaffSeats>,
+    /// Only the maps of organised shows share it with other visitors.
+    drawn: Arc<DrawnSeats>,
 }
 
 impl SeatMap {
@@ -103,6 +106,7 @@ impl SeatMap {
             is_large: seats > WHOLE_SEATS_MAX,
             is_live: !show.is_draft(),
             is_open: show.closed.is_none(),
+            drawn: visit.pages.cache::<DrawnSeats>(),
             ..map
         })
     }
@@ -180,6 +184,7 @@ impl SeatMap {
             elsewhere: Vec::new(),
             is_preview: false,
             staff: None,
+            drawn: Arc::default(),
         })
     }
 
@@ -265,8 +270,28 @@ impl SeatMap {
         self.legend.swatches.iter().enumerate().filter(|(at, _)| self.part().is_none() || used.contains(at)).collect()
     }
 
-    fn is_ticked(&self, seat: &Seat) -> bool {
-        self.ticked.contains(&seat.ticket_id)
+    /// Returns the HTML of a segment's seats.
+    fn seats(&self, segment: &Segment, class: &PriceClass, swatch: &Swatch) -> askama::Result<Arc<str>> {
+        let seats = segment.seats.iter().map(|seat| DrawnSeat {
+            ticket_id: &seat.ticket_id,
+            label: &seat.label,
+            x: seat.x,
+            y: seat.y,
+            is_free: seat.free,
+            is_ticked: self.ticked.contains(&seat.ticket_id),
+            note: self.staff_note(seat),
+        });
+        let is_for_staff = self.staff.is_some();
+        self.drawn.html(&Seats {
+            seats: seats.collect(),
+            around_label: SeatMap::around_label(class, swatch),
+            value_end: if is_for_staff { format!(":{}", segment.category_id) } else { format!("={}", class.plain) },
+            swatch: class.swatch,
+            is_wheelchair: swatch.is_wheelchair,
+            is_preview: self.is_preview,
+            is_open: self.is_open,
+            is_for_staff,
+        })
     }
 
     /// Returns whether the front is above the seats on this page.

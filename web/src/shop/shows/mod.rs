@@ -5,6 +5,7 @@
 
 pub mod code;
 pub mod dates;
+mod drawn_seats;
 mod groups;
 mod heading;
 mod held;
