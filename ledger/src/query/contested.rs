@@ -53,13 +53,17 @@ pub fn early_refusal<S: Read>(state: &State<S>, submitted: &Submitted, now_ms: u
 }
 
 /// Returns why a guest who does not exist yet would not get these tickets. Of chosen seats, any may be the taken one, so
-/// the command itself could name another reason first.
+/// the command itself could name another reason first. There is none if they could not have a free seat either.
 pub fn refusal_of_newcomer<S: Read>(state: &State<S>, request: &OrderRequest, now_ms: u64) -> Foreseen {
     match &request.items {
         OrderItems::Parties(parties) => refusal_of_parties(state, None, parties, request, now_ms),
         OrderItems::Seats(seats) => {
-            let tickets = seats.iter().take(ORDER_TICKETS_MAX).map(|seat| seat.wanted.ticket);
-            tickets.map(|id| refusal_of_ticket(state, None, id, now_ms)).find_map(Result::transpose).transpose()
+            let ids = seats.iter().take(ORDER_TICKETS_MAX).map(|seat| seat.wanted.ticket);
+            let taken = ids.map(|id| taken_ticket(state, None, id, now_ms)).find_map(Result::transpose).transpose()?;
+            let Some((ticket, refusal)) = taken else { return Ok(None) };
+            let Some(show) = ticket.show.map_or(Ok(None), |id| show(state, id))? else { return Ok(Some(refusal)) };
+            let is_barred = show.room_active || show.details.verified_only || closed(state, &show, now_ms)?.is_some();
+            Ok((!is_barred).then_some(refusal))
         }
     }
 }

@@ -4,6 +4,7 @@ use holdfast_ledger::storage::tables::Table;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::shows::Show;
 use holdfast_testkit::world::World;
+use serde_json::json;
 
 use super::seat_map::{fields, seats, ticked};
 use super::shows::{page, seated_by};
@@ -57,4 +58,17 @@ async fn a_visitor_who_loses_a_ticket_or_the_last_stock_becomes_no_guest() {
         loser.answer(open, &format!("{path}/{action}"), &[]).await.is(status);
         assert_eq!(world.log_index(), index, "{path}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_loser_without_a_pass_is_led_to_the_waiting_room() {
+    let world = World::fresh().await;
+    let mut show = seated_by(&Client::signed_up(&world.url).await, &["Front"], 1, 6).await;
+    let map = format!("{}/seats", page(&show));
+    let (winner, loser) = (Browser::at(&world.url), Browser::at(&world.url));
+    let (first, second) = (winner.get(&map).await.is(200), loser.get(&map).await.is(200));
+    let wanted = seats(&first)[..1].to_vec();
+    winner.answer(first, &map, &fields(&wanted)).await.is(303);
+    show.send("PUT", "/room", json!({"mode": "anonymous"})).await.is(200);
+    loser.answer(second, &map, &fields(&wanted)).await.is(303);
 }
