@@ -7,7 +7,7 @@
 //     data-version          the version that the part shows
 //     data-costs            the price that the part shows, as a plain number. A form's hidden field `price` sends the one that
 //                           the visitor saw, so that the service asks about another.
-//   [data-availability=URL] a list with a stream of its tickets; in it [data-ticket], [data-version], [data-state], [data-price]
+//   [data-availability=URL] a list with a stream of its tickets, from the log index [data-since]; in it [data-ticket], [data-version], [data-state], [data-price]
 //   [data-turn=N]           the number of waiting lists and lines in which the visitor waits; one stream reports their changes
 //   #paid                   the confirmation of a purchase: the page scrolls to its top when it appears
 //   form[data-asks]         is sent in the background outside of a live part as well

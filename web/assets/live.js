@@ -292,8 +292,8 @@ export function wake() {
 function connect() {
   const part = livePart();
   if (!part || document.hidden) return;
-  const { live, event = "availability", availability = "" } = part.dataset;
-  const opened = new EventSource(live ?? availability);
+  const { live, event = "availability", availability = "", since } = part.dataset;
+  const opened = new EventSource(live ?? (since ? `${availability}&lastEventId=${since}` : availability));
   stream = opened;
   const close = () => {
     opened.close();

@@ -8,7 +8,7 @@ use axum::extract::Query;
 use bytes::Bytes;
 use holdfast_api::app::limits::Peer;
 use holdfast_api::app::visitor;
-use holdfast_api::for_pages::{NEXT_CURSOR, ORGANISER_ID, REQUEST_ID, Tag, reads};
+use holdfast_api::for_pages::{LOG_INDEX, NEXT_CURSOR, ORGANISER_ID, REQUEST_ID, Tag, reads};
 use holdfast_ledger::id::UserId;
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
@@ -83,6 +83,11 @@ impl ApiResponse {
     fn error(&self) -> PageError {
         let retry_after = self.headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok());
         PageError::read(self.status, retry_after.and_then(|text| text.parse().ok()), &self.body)
+    }
+
+    /// Returns the log index of the state that it shows.
+    pub fn log_index(&self) -> Option<u64> {
+        self.headers.get(LOG_INDEX)?.to_str().ok()?.parse().ok()
     }
 
     /// Returns the cursor of a list's next page.

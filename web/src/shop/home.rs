@@ -115,6 +115,8 @@ struct Results {
     /// The id of the shop's only show, if that is an organised one and nothing else is on sale.
     only_show: Option<String>,
     tickets: Vec<Ticket>,
+    /// The log index at which they were read. The page's stream continues there.
+    index: Option<u64>,
     /// Buyers hold these tickets. None that matches the search can be bought.
     is_taken: bool,
     next: Option<String>,
@@ -224,7 +226,7 @@ async fn after_the_shows(visit: &Visit, search: &Search, has_no_shows: bool) -> 
     let loose =
         visit.pages.cache::<Cached<LooseTickets>>().get(|_| LooseTickets::read(visit.public_api().local())).await?;
     let next = loose.cursor.as_ref().map(|cursor| search.at(&[("show", "none"), ("cursor", cursor)]));
-    Ok(Results { tickets: loose.tickets.clone(), next, ..Results::default() })
+    Ok(Results { tickets: loose.tickets.clone(), index: loose.index, next, ..Results::default() })
 }
 
 /// Returns a page of the tickets that match a search. `show` is `none` for only those without a show.
@@ -245,7 +247,8 @@ async fn tickets(visit: &Visit, search: &Search, show: &str) -> Result<Results, 
         tickets = visit.api.get(format!("/api/tickets{asked}")).uncounted().json().await.unwrap_or_default();
         tickets.retain(Ticket::is_held);
     }
-    Ok(Results { is_taken: looks_for_held && !tickets.is_empty(), tickets, next, ..Results::default() })
+    let is_taken = looks_for_held && !tickets.is_empty();
+    Ok(Results { is_taken, tickets, index: response.log_index(), next, ..Results::default() })
 }
 
 /// Returns the results in a cluster without shows.

@@ -20,7 +20,6 @@ use crate::app::ticket_changes::{Gap, Subscription};
 use crate::app::{App, Ledger};
 use crate::extract::QueryOf;
 use crate::wire::error::ApiError;
-use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
 
 /// The maximum number of tickets that a viewer names.
@@ -37,7 +36,8 @@ impl AvailabilityQuery {
     /// Returns the named tickets; none if the viewer wants all.
     fn tickets(&self) -> Result<BTreeSet<TicketId>, ApiError> {
         let ids = self.tickets.iter().flat_map(|ids| ids.split(','));
-        let tickets = ids.map(|id| path_id(id, "tickets")).collect::<Result<BTreeSet<TicketId>, _>>()?;
+        let malformed = |_| ApiError::bad_field("tickets", "malformed_id", "Name ticket ids, separated by commas");
+        let tickets = ids.map(str::parse).collect::<Result<BTreeSet<TicketId>, _>>().map_err(malformed)?;
         if tickets.len() > TICKETS_MAX {
             return Err(ApiError::bad_field("tickets", "invalid", format!("Name at most {TICKETS_MAX} tickets")));
         }

@@ -42,6 +42,21 @@ async fn events_come_soonest_first_and_tickets_without_one_follow() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_stream_of_a_cached_list_begins_where_the_list_was_read() {
+    let world = World::fresh().await;
+    let ticket = Client::signed_up(&world.url).await.ticket("20").await;
+    let browser = Browser::at(&world.url);
+    browser.get("/").await.is(200);
+    Client::signed_up(&world.url).await.order(&ticket).await;
+
+    let cached = browser.get("/").await.is(200);
+    let path = format!("{}&lastEventId={}", cached.after("data-availability=\""), cached.after("data-since=\""));
+    let mut stream = Client::anonymous(&world.url).follow(&path, None).await;
+    stream.next().await.unwrap();
+    assert_eq!(stream.next().await.unwrap().data["status"], "locked");
+}
+
+#[tokio::test(start_paused = true)]
 async fn every_show_is_reached_however_many_tickets_come_before_it() {
     let world = World::fresh().await;
     let mut arena = Show::draft(&Client::signed_up(&world.url).await, json!({"name": "Arena"})).await;
