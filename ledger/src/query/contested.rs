@@ -269,7 +269,9 @@ fn key_needs_log<S: Read>(
     refusal: &Refusal,
 ) -> Result<bool, StoreError> {
     let Some(key) = &submitted.idempotency else { return Ok(false) };
-    Ok(!may_be_tried_again(refusal, state.meta.version)
+    // Version 1 would record this one, and clients rely on retrying it with the same key.
+    let is_reserved = matches!(refusal, Refusal::TicketReserved { .. });
+    Ok(!(is_reserved || may_be_tried_again(refusal, state.meta.version))
         || !(1..=IDEMPOTENCY_KEY_BYTES_MAX).contains(&key.key.len())
         || account.idempotency_records >= state.meta.policy.idempotency_keys_per_user_max
         || is_remembered(state, sender, &key.key)?)
