@@ -115,7 +115,7 @@ impl Paging {
         app: &App,
         find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
     ) -> Result<Reading<Page<T>>, ApiError> {
-        let rows_max = if self.is_whole { WHOLE_ROWS_MAX } else { self.limit };
+        let rows_max = self.long_rows_max();
         let limit = rows_max.min(PAGE_ROWS_MAX);
         let mut seen = app.read(self.freshness, |state| find(state, self.after.as_ref(), limit)).await?;
         // One read per page, so that a long read does not delay applying entries. This node's state only moves forward.
@@ -149,8 +149,12 @@ impl Paging {
         app: &App,
         find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
     ) -> Result<Reading<Page<T>>, ApiError> {
-        let rows_max = if self.is_whole { WHOLE_ROWS_MAX } else { self.limit };
+        let rows_max = self.long_rows_max();
         app.search(self.freshness, Reach { after: self.after.as_ref(), rows_max, pages_max: PAGES_MAX }, find).await
+    }
+
+    fn long_rows_max(&self) -> usize {
+        if self.is_whole { WHOLE_ROWS_MAX } else { self.limit }
     }
 
     /// Returns the response: `view` of each row, and the URL of the next page.

@@ -98,31 +98,9 @@ pub(super) fn page_between<S: Read, T>(
     bounds: (&[u8], Option<&[u8]>),
     after: Option<&Cursor>,
     limit: usize,
-    mut row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
+    row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
 ) -> Result<Page<T>, StoreError> {
-    let limit = limit.clamp(1, PAGE_ROWS_MAX);
-    let (mut rows, mut scanned) = (Vec::new(), 0);
-    let mut last = after.map(|cursor| cursor.0.clone());
-    loop {
-        // One more key than requested shows whether there is a next page.
-        let chunk = (limit + 1 - rows.len()).max(SCAN_CHUNK_MIN).min(PAGE_SCAN_MAX - scanned);
-        let keys = keys_beyond(state, list, bounds, last.as_deref(), chunk)?;
-        let is_end = keys.len() < chunk;
-        scanned += keys.len();
-        for key in keys {
-            if rows.len() == limit {
-                return Ok(Page { rows, next: last.map(Cursor) });
-            }
-            rows.extend(row(&key)?);
-            last = Some(key);
-        }
-        if is_end {
-            return Ok(Page { rows, next: None });
-        }
-        if scanned >= PAGE_SCAN_MAX {
-            return Ok(Page { rows, next: last.map(Cursor) });
-        }
-    }
+    scan(state, list, bounds, after, limit, PAGE_SCAN_MAX, row)
 }
 
 /// Returns a page like [`page`], which passes over at most [`STEP_SCAN_MAX`] keys.
@@ -131,20 +109,41 @@ pub(super) fn step<S: Read, T>(
     list: &List,
     after: Option<&Cursor>,
     limit: usize,
+    row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
+) -> Result<Page<T>, StoreError> {
+    scan(state, list, (list.prefix, prefix_end(list.prefix).as_deref()), after, limit, STEP_SCAN_MAX, row)
+}
+
+/// Returns a page that passes over at most `keys_max` keys.
+fn scan<S: Read, T>(
+    state: &State<S>,
+    list: &List,
+    bounds: (&[u8], Option<&[u8]>),
+    after: Option<&Cursor>,
+    limit: usize,
+    keys_max: usize,
     mut row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
 ) -> Result<Page<T>, StoreError> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
-    let end = prefix_end(list.prefix);
-    // One more key shows whether there is a next step.
-    let keys = keys_beyond(state, list, (list.prefix, end.as_deref()), after.map(Cursor::key), STEP_SCAN_MAX + 1)?;
-    let mut rows = Vec::new();
-    for (at, key) in keys.iter().enumerate() {
-        if rows.len() == limit || at == STEP_SCAN_MAX {
-            return Ok(Page { rows, next: Some(Cursor::at(&keys[at - 1])) });
+    let (mut rows, mut scanned) = (Vec::new(), 0);
+    let mut last = after.map(|cursor| cursor.0.clone());
+    loop {
+        // One more key than the page can use shows whether there is a next page.
+        let chunk = (limit + 1 - rows.len()).max(SCAN_CHUNK_MIN).min(keys_max + 1 - scanned);
+        let keys = keys_beyond(state, list, bounds, last.as_deref(), chunk)?;
+        let is_end = keys.len() < chunk;
+        for key in keys {
+            if rows.len() == limit || scanned == keys_max {
+                return Ok(Page { rows, next: last.map(Cursor) });
+            }
+            rows.extend(row(&key)?);
+            scanned += 1;
+            last = Some(key);
         }
-        rows.extend(row(key)?);
+        if is_end {
+            return Ok(Page { rows, next: None });
+        }
     }
-    Ok(Page { rows, next: None })
 }
 
 /// Returns the next `limit` keys of `list` beyond `last`. A made-up cursor does not reach outside the list.

@@ -54,6 +54,7 @@ const EXPECTED: &[&str] = &[
     "ticket_transferred",
     "transfer_used",
     "a buyer's order is confirmed",
+    "an early refusal",
     "a declined order is confirmed",
     "a discounted order is exchanged",
     "a discounted order is refunded",

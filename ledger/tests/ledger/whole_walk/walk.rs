@@ -5,6 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_ledger::command::{Actor, Batch, Command, IdempotencyKey, Submitted};
 use holdfast_ledger::entities::Operation;
+use holdfast_ledger::query;
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::store::MemoryStore;
 use holdfast_ledger::version::Version;
@@ -142,9 +143,17 @@ impl<'a> Walk<'a> {
         let first_line = self.lines.len();
         self.lines.extend(batch.commands.iter().map(|submitted| Line::new(index, batch.time_ms, submitted)));
 
+        let now_ms = batch.time_ms.max(self.world.state.meta().now_ms);
+        let foreseen = query::early_refusal(&self.world.state, &batch.commands[0], now_ms).unwrap();
         let applied = self.world.state.apply(index, &batch).map_err(|error| error.to_string())?;
         for (line, outcome) in self.lines[first_line..].iter_mut().zip(&applied.outcomes) {
             line.settled = Some(outcome.settled.clone());
+        }
+        if let Some(refusal) = foreseen {
+            self.tally.meet("an early refusal");
+            if applied.outcomes[0].settled.as_ref().err() != Some(&refusal) {
+                return Err(format!("the early refusal {refusal:?} is not the command's outcome"));
+            }
         }
         self.world.refocus(index / FOCUS_MOVES);
         self.world.clock_ms.set(batch.time_ms + 1_000);

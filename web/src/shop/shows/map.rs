@@ -78,8 +78,8 @@ pub struct SeatMap {
     is_preview: bool,
     /// Present at the box office. The map is then part of its form.
     staff: Option<StaffSeats>,
-    /// Only the maps of organised shows share it with other visitors.
-    drawn: Arc<DrawnSeats>,
+    /// Only the maps of organised shows share their HTML with other visitors.
+    drawn: Option<Arc<DrawnSeats>>,
 }
 
 impl SeatMap {
@@ -106,7 +106,7 @@ impl SeatMap {
             is_large: seats > WHOLE_SEATS_MAX,
             is_live: !show.is_draft(),
             is_open: show.closed.is_none(),
-            drawn: visit.pages.cache::<DrawnSeats>(),
+            drawn: Some(visit.pages.cache::<DrawnSeats>()),
             ..map
         })
     }
@@ -184,7 +184,7 @@ impl SeatMap {
             elsewhere: Vec::new(),
             is_preview: false,
             staff: None,
-            drawn: Arc::default(),
+            drawn: None,
         })
     }
 
@@ -282,7 +282,7 @@ impl SeatMap {
             note: self.staff_note(seat),
         });
         let is_for_staff = self.staff.is_some();
-        self.drawn.html(&Seats {
+        let seats = Seats {
             seats: seats.collect(),
             around_label: SeatMap::around_label(class, swatch),
             value_end: if is_for_staff { format!(":{}", segment.category_id) } else { format!("={}", class.plain) },
@@ -291,7 +291,11 @@ impl SeatMap {
             is_preview: self.is_preview,
             is_open: self.is_open,
             is_for_staff,
-        })
+        };
+        match &self.drawn {
+            Some(drawn) => drawn.html(&seats),
+            None => Ok(seats.render()?.into()),
+        }
     }
 
     /// Returns whether the front is above the seats on this page.
