@@ -225,6 +225,13 @@ bugs! {
     ForgetMoneyInTransit = "forget-money-in-transit",
     /// A refund's idempotency key contains the id of the key with which the instance signs in.
     RefundUnderOwnKey = "refund-under-own-key",
+    /// A voter gets leadership, and keeps it, although it is far from having applied its log.
+    LeadBeforeApplying = "lead-before-applying",
+    /// A voter gets leadership, and keeps it, although it does not know the cluster's time.
+    LeadWithoutTime = "lead-without-time",
+    /// A node that has retried a proposal reports a refusal that the key does not record, although its first attempt may
+    /// still be carried out.
+    RefuseThenDo = "refuse-then-do",
 }
 
 impl fmt::Display for Bug {
@@ -244,6 +251,8 @@ mod chosen {
 
     thread_local! {
         static CHOSEN: Cell<Option<Bug>> = const { Cell::new(None) };
+        /// Whether this thread has asked about each bug.
+        static ASKED: [Cell<bool>; Bug::ALL.len()] = const { [const { Cell::new(false) }; Bug::ALL.len()] };
         /// The expected events of proposed entries, by node and number.
         static FORESEEN: RefCell<BTreeMap<u64, BTreeMap<u64, Event>>> = const { RefCell::new(BTreeMap::new()) };
         /// The last removed node, by leader.
@@ -289,7 +298,13 @@ mod chosen {
 
     /// Returns whether this bug is active on this thread.
     pub fn at_work(bug: Bug) -> bool {
+        ASKED.with(|asked| asked[bug as usize].set(true));
         CHOSEN.get() == Some(bug)
+    }
+
+    /// Returns the bugs whose code this thread has reached. Planting any other would have changed nothing.
+    pub fn reached() -> Vec<Bug> {
+        ASKED.with(|asked| Bug::ALL.iter().copied().filter(|bug| asked[*bug as usize].get()).collect())
     }
 
     /// Returns the rows in the order of a hash map, which differs for every map.

@@ -19,6 +19,8 @@
 //! The ledger's [`Refusal`](holdfast_ledger::outcome::Refusal) is no error here: it is part of an
 //! [`CommandResponse`](node::CommandResponse).
 
+#[cfg(madsim)]
+pub mod apply_time;
 pub mod archive;
 pub mod backup;
 pub mod caches;

@@ -10,7 +10,7 @@ use holdfast_ledger::outcome::Applied;
 use openraft::EntryPayload;
 
 use crate::batch::Group;
-use crate::response::Unavailable;
+use crate::response::{CommandResponse, Unavailable};
 use crate::state::store::StateStore;
 use crate::types::{Entry, LogId, NodeId, StoredMembership, Vote};
 
@@ -21,8 +21,8 @@ pub type RequestNumber = u64;
 pub enum Step<'a> {
     /// A caller proposes commands. `forwarded`: the caller is another node.
     ProposalBegins { request: RequestNumber, group: &'a Group, forwarded: bool },
-    /// The caller gets the outcomes, or this error.
-    ProposalEnds { request: RequestNumber, error: Option<&'a Unavailable> },
+    /// The caller gets a response for each command, or an error.
+    ProposalEnds { request: RequestNumber, response: Result<&'a [CommandResponse], &'a Unavailable> },
     /// A caller asks for a read index.
     ReadBegins { request: RequestNumber },
     /// The caller gets a read index, or none.
@@ -35,6 +35,10 @@ pub enum Step<'a> {
     Voted { vote: Vote },
     /// This candidate has got the vote of the process at `addr`. It may not count yet.
     Granted { voter: NodeId, addr: &'a str, term: u64 },
+    /// This leader begins to decide whether a voter may have its leadership.
+    TransferBegins,
+    /// It has decided that this voter may.
+    TransferAllowed { to: NodeId },
     /// This node knows that the entry is committed, and is about to apply it.
     Applying { entry: &'a Entry },
     /// An entry with commands has been applied, with this state as its result.

@@ -24,6 +24,7 @@ pub mod collect;
 pub mod finding;
 pub mod panics;
 pub mod random;
+pub mod reach;
 pub mod report;
 pub mod run;
 pub mod schedule;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
+use holdfast_ledger::planted::{self, Bug};
 use parking_lot::Mutex;
 use rustix::time::{ClockId, clock_gettime};
 use serde::Serialize;
@@ -11,6 +12,7 @@ use crate::clients::client::Clients;
 use crate::clients::history::Call;
 use crate::clients::request::Request;
 use crate::finding::{Class, Finding};
+use crate::reach::{Area, Reach};
 use crate::trace::{Recorded, Trace};
 use crate::world::Reached;
 use crate::world::environment::Environment;
@@ -44,6 +46,9 @@ pub struct Report {
     /// The number of tickets that the linearizability checker searched, and of those that used up its budget.
     pub searched: (usize, usize),
     pub hard_states: BTreeSet<HardState>,
+    pub reach: Reach,
+    /// The planted bugs whose code has run. Any other would have left the run as it is.
+    pub bugs_reached: Vec<Bug>,
 }
 
 /// The figures of a run, as `--json` and `sweep` write them.
@@ -163,6 +168,16 @@ pub(crate) fn report(
         reached: progress.reached.lock().clone(),
         entries: env.witness.entries(),
         hard_states,
+        reach: reach(env),
+        bugs_reached: planted::reached(),
         searched: *progress.searched.lock(),
     }
+}
+
+fn reach(env: &Environment) -> Reach {
+    let mut reach = env.reach.lock().clone();
+    reach.add(&env.bank.requests());
+    reach.count(Area::Service, "email", env.sent_mail.mails().len() as u64);
+    env.witness.count_accepted(&mut reach);
+    reach
 }

@@ -90,7 +90,6 @@ fn run_here(schedule: &Schedule, workloads: Workloads, keeps_lines: bool) -> (Re
     let ended = catch_unwind(AssertUnwindSafe(|| runtime.block_on(simulation)));
     if schedule.safety_only {
         progress.findings.lock().retain(|finding| finding.class != Class::Liveness);
-        env.observed.lock().violations.retain(|finding| finding.class != Class::Liveness);
     }
     if let Err(panic) = &ended {
         let place = crate::panics::last_place().map_or(String::new(), |place| format!(" at {place}"));

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::planted::{Bug, at_work};
 use serde::{Deserialize, Serialize};
 
 use super::core::Core;
@@ -44,11 +45,12 @@ impl Fitness {
         if self.lacks_links {
             return Some(Unfitness::NoLinks);
         }
-        if !self.has_time {
+        if !self.has_time && !at_work(Bug::LeadWithoutTime) {
             return Some(Unfitness::NoTime);
         }
         let entries = reference.committed_index.saturating_sub(self.applied_index);
-        (self.applied_index < reference.required_index).then_some(Unfitness::Applying { entries })
+        let is_behind = self.applied_index < reference.required_index && !at_work(Bug::LeadBeforeApplying);
+        is_behind.then_some(Unfitness::Applying { entries })
     }
 }
 
@@ -69,7 +71,8 @@ impl Core {
 
     /// Hands leadership to a voter that can serve, if this node leads and cannot. Called regularly.
     pub(super) async fn hand_over_if_unfit(&self, hand_over: &mut HandOver) {
-        if self.guard.has_time() && self.completes_reads() {
+        let has_time = self.guard.has_time() || at_work(Bug::LeadWithoutTime);
+        if has_time && (self.completes_reads() || at_work(Bug::LeadBeforeApplying)) {
             *hand_over = HandOver::default();
             return;
         }

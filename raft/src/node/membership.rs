@@ -24,6 +24,7 @@ use crate::session::{Lane, RequestError};
 use crate::types::membership_step::MembershipStep;
 use crate::types::{Intent, LogId, NodeId, NodeRecord, TypeConfig};
 use crate::version::Build;
+use crate::witness::{self, Step};
 
 /// Interval between retries of a change while another one is in progress.
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
@@ -179,9 +180,11 @@ impl Core {
             }
             ManageMessage::Change { change: Change::Transfer { to }, .. } => {
                 let _one_at_a_time = self.members.lock().await;
+                witness::report(Step::TransferBegins);
                 let view = self.with_problems(self.view().await?).await;
                 let plan = view.plan(Some(Change::Transfer { to }), self.lag_max());
                 allowed(&plan)?;
+                witness::report(Step::TransferAllowed { to });
                 // A deposed leader does not know that it has a successor.
                 if to == self.node_id() && !matches!(self.confirm().await, Attempt::Completed(_)) {
                     return Err(Unavailable::NoLeader.into());

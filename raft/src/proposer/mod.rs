@@ -127,7 +127,7 @@ impl Proposal {
 /// Returns whether the result of a retry also covers the earlier attempts. An error describes the last attempt only. So
 /// does a refusal that the idempotency key does not record: an earlier attempt may have succeeded, or may still arrive.
 fn is_conclusive(result: &GroupResult) -> bool {
-    result.as_ref().is_ok_and(|results| results.iter().all(|it| it.outcome.is_recorded()))
+    result.as_ref().is_ok_and(|results| results.iter().all(|it| it.outcome.is_recorded()) || at_work(Bug::RefuseThenDo))
 }
 
 /// The proposals of a batch that an attempt has left without a result.
@@ -177,7 +177,7 @@ impl Proposer {
         let request = witness::next_request();
         witness::report(Step::ProposalBegins { request, group: &group, forwarded });
         let response = self.enqueue(group, forwarded).await;
-        witness::report(Step::ProposalEnds { request, error: response.as_ref().err() });
+        witness::report(Step::ProposalEnds { request, response: response.as_deref() });
         if let Err(unavailable) = &response {
             metrics::counter!("holdfast_proposals_failed_total", "reason" => unavailable.name()).increment(1);
         }

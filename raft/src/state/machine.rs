@@ -206,6 +206,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     {
         while let Some((entry, responder)) = entries.try_next().await? {
             self.wait_for_room().await?;
+            #[cfg(madsim)]
+            crate::apply_time::spend().await;
             let applied = self.apply_timed(entry).map_err(|fault| self.shared.fatal.latch(fault))?;
             if let Some(responder) = responder {
                 responder.send(Response(applied));

@@ -26,6 +26,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::{LazyLock, OnceLock};
+use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand};
 use holdfast_ledger::planted::Bug;
@@ -44,6 +45,8 @@ use crate::workload::Workloads;
 use swarm_log::{CODE, SwarmLog};
 use sweep::Setting;
 
+/// The number of seeds of a swarm, unless a flag limits it.
+const SWARM_SEEDS: u64 = 100;
 /// The release, and the hash of this program.
 static VERSION: LazyLock<String> = LazyLock::new(|| format!("{} (code {})", env!("CARGO_PKG_VERSION"), *CODE));
 /// Makes the further workloads of each run of this program.
@@ -88,9 +91,12 @@ enum Command {
         /// Print the figures of each run as a line of JSON, in place of the summary.
         #[arg(long)]
         json: bool,
-        /// Number of seeds.
-        #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u64).range(1..))]
-        seeds: u64,
+        /// Number of seeds; default: 100, unless --cpu-max is given.
+        #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
+        seeds: Option<u64>,
+        /// CPU time after which no further seed begins. Second runs do not count.
+        #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
+        cpu_max: Option<u64>,
         /// The first seed.
         #[arg(long, default_value_t = 0)]
         from: u64,
@@ -263,10 +269,12 @@ pub fn main(workloads: fn() -> Workloads) -> ExitCode {
             Ok(class)
         }),
         Command::Sweep(sweep) => sweep.run(),
-        Command::Swarm { file, set, json, seeds, from, jobs, again_every, log, failures, size } => {
+        Command::Swarm { file, set, json, seeds, cpu_max, from, jobs, again_every, log, failures, size } => {
             file.as_deref().map(read).transpose().and_then(|schedule| {
+                let seeds = seeds.unwrap_or(if cpu_max.is_some() { u64::MAX } else { SWARM_SEEDS });
                 let (size, seeds) = (size.size(), from..from.saturating_add(seeds));
-                let plan = swarm::Plan { schedule, set, json, seeds, jobs, again_every, size, failures };
+                let cpu_max = cpu_max.map_or(Duration::MAX, Duration::from_secs);
+                let plan = swarm::Plan { schedule, set, json, seeds, cpu_max, jobs, again_every, size, failures };
                 let opened = plan.has_plain_seeds().then(|| SwarmLog::open(&log, size)).transpose();
                 swarm::swarm(&plan, opened.map_err(|error| format!("{}: {error}", log.display()))?)
             })

@@ -19,9 +19,17 @@ pub struct Progress {
 
 impl Progress {
     pub fn new(runs: u64) -> Progress {
-        let style =
-            ProgressStyle::with_template("{bar:30} {pos}/{len} runs, {msg}, {eta} left").expect("a valid template");
-        Progress { bar: ProgressBar::new(runs).with_style(style), failed: 0, reported: Instant::now() }
+        Progress::of(ProgressBar::new(runs), "{bar:30} {pos}/{len} runs, {msg}, {eta} left")
+    }
+
+    /// The same for runs whose number is not known.
+    pub fn open_ended() -> Progress {
+        Progress::of(ProgressBar::no_length(), "{pos} runs, {msg}")
+    }
+
+    fn of(bar: ProgressBar, template: &str) -> Progress {
+        let style = ProgressStyle::with_template(template).expect("a valid template");
+        Progress { bar: bar.with_style(style), failed: 0, reported: Instant::now() }
     }
 
     /// Counts a run, and prints its finding if it has one.
@@ -34,7 +42,8 @@ impl Progress {
         self.bar.inc(1);
         if self.bar.is_hidden() && self.reported.elapsed() >= REPORT_EVERY {
             self.reported = Instant::now();
-            eprintln!("{}/{} runs, {} failed", self.bar.position(), self.bar.length().unwrap_or(0), self.failed);
+            let of_all = self.bar.length().map_or(String::new(), |runs| format!("/{runs}"));
+            eprintln!("{}{of_all} runs, {} failed", self.bar.position(), self.failed);
         }
     }
 }

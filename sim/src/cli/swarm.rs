@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use crate::checks;
 use crate::finding::{Class, Finding};
+use crate::reach::{Area, Reach, TIMES_MIN};
 use crate::report::Report;
 use crate::schedule::Schedule;
 use crate::schedule::from_seed::{Size, WorldKind, from_seed};
@@ -26,6 +27,10 @@ use super::{explain_divergence, pool, print_json, run, write};
 const EXAMPLES_MAX: usize = 5;
 /// The number of seeds of a world that must give each of its checks something to judge.
 const JUDGING_SEEDS: u64 = 200;
+/// The number of seeds of all worlds that must give every check something to judge.
+const WHOLE_SEEDS: u64 = 600;
+/// The width of the lists of steps, in characters.
+const LINE_WIDTH: usize = 120;
 /// The exit status that shells report for a process that Ctrl-C has ended.
 const INTERRUPTED: i32 = 130;
 
@@ -36,6 +41,8 @@ pub struct Plan {
     pub set: Vec<Setting>,
     pub json: bool,
     pub seeds: Range<u64>,
+    /// The CPU time after which no further seed begins.
+    pub cpu_max: Duration,
     pub jobs: u32,
     /// One of this many seeds is run twice.
     pub again_every: u64,
@@ -63,6 +70,7 @@ struct Tally {
     purchases: Vec<usize>,
     /// The number of seeds that have reached each state.
     hard_states: BTreeMap<HardState, u64>,
+    reach: Reach,
     recoveries: Vec<Duration>,
     /// Failing seeds, by class and the first words of the finding.
     failures: BTreeMap<(Class, String), Vec<u64>>,
@@ -76,11 +84,15 @@ pub fn swarm(plan: &Plan, mut log: Option<SwarmLog>) -> Result<Class, String> {
         fs::create_dir_all(dir).map_err(|error| format!("{}: {error}", dir.display()))?;
     }
     let (began, mut tally, mut trouble) = (Instant::now(), Tally::default(), None);
-    let mut progress = pool::Progress::new(plan.seeds.end - plan.seeds.start);
+    let mut progress = match plan.cpu_max {
+        Duration::MAX => pool::Progress::new(plan.seeds.end - plan.seeds.start),
+        _ => pool::Progress::open_ended(),
+    };
     let seeds = plan.seeds.clone().take_while(|_| !stop.load(Ordering::Relaxed));
     let mut record = |seed, ran: Ran| {
         progress.count(&format!("seed {seed}"), ran.report.findings.first());
         tally.count(seed, plan.size.world_of(seed), &ran);
+        stop.fetch_or(tally.cpu_time() >= plan.cpu_max, Ordering::Relaxed);
         if plan.json {
             print_json(&ran.schedule, &ran.report);
         }
@@ -165,6 +177,7 @@ impl Tally {
         self.virtual_time += report.virtual_time;
         self.purchases.push(report.purchases);
         report.hard_states.iter().for_each(|state| *self.hard_states.entry(*state).or_default() += 1);
+        self.reach.add(&report.reach);
         self.recoveries.extend(report.recovery);
         if ran.repeats == Some(false) {
             eprintln!("\nseed {seed}: two runs differ");
@@ -176,9 +189,15 @@ impl Tally {
         }
     }
 
-    /// Returns the checks that had nothing to judge, of the worlds that had enough seeds.
+    fn cpu_time(&self) -> Duration {
+        self.worlds.values().map(|(_, cpu_time)| *cpu_time).sum()
+    }
+
+    /// Returns the checks that had nothing to judge, of the worlds that had enough seeds. A long swarm of all worlds
+    /// requires every check.
     fn idle_checks(&self) -> Vec<&'static str> {
-        let worlds = self.worlds.iter().filter(|(_, (seeds, _))| *seeds >= JUDGING_SEEDS);
+        let is_whole = self.worlds.len() > 1 && self.runs >= WHOLE_SEEDS;
+        let worlds = self.worlds.iter().filter(|(_, (seeds, _))| is_whole || *seeds >= JUDGING_SEEDS);
         worlds.flat_map(|(world, _)| checks::required_in(*world)).filter(|name| !self.judged.contains(name)).collect()
     }
 }
@@ -193,7 +212,7 @@ fn kind(finding: &Finding) -> String {
 }
 
 fn summary(tally: &Tally, began: Instant, has_worlds: bool, idle: &[&str]) {
-    let cpu_s: f64 = tally.worlds.values().map(|(_, cpu_time)| cpu_time.as_secs_f64()).sum();
+    let cpu_s = tally.cpu_time().as_secs_f64();
     let seconds = began.elapsed().as_secs_f64();
     let a_minute = |seconds: f64| tally.runs as f64 * 60.0 / seconds.max(1e-9);
     println!(
@@ -215,6 +234,12 @@ fn summary(tally: &Tally, began: Instant, has_worlds: bool, idle: &[&str]) {
     for (state, description) in HARD_STATES {
         println!("seeds with {description}: {}", tally.hard_states.get(&state).unwrap_or(&0));
     }
+    for area in Area::ALL {
+        print_steps(area.title(), &tally.reach.of(area));
+    }
+    if has_worlds {
+        print_steps(&format!("required steps that were reached fewer than {TIMES_MIN} times"), &tally.reach.rare());
+    }
     let mut recoveries = tally.recoveries.clone();
     recoveries.sort_unstable();
     if let Some(most) = recoveries.last() {
@@ -230,6 +255,22 @@ fn summary(tally: &Tally, began: Instant, has_worlds: bool, idle: &[&str]) {
         let examples: Vec<String> = seeds.iter().take(EXAMPLES_MAX).map(u64::to_string).collect();
         println!("{}: {} of {}: {kind}\n    seeds {}", class.name(), seeds.len(), tally.runs, examples.join(", "));
     }
+}
+
+/// Prints steps with their counts, in indented lines.
+fn print_steps(title: &str, steps: &[(u64, String)]) {
+    print!("{title}:{}", if steps.is_empty() { " none" } else { "" });
+    let mut width = LINE_WIDTH;
+    for (times, name) in steps {
+        let step = format!("  {name}={times}");
+        if width + step.len() > LINE_WIDTH {
+            println!();
+            width = 0;
+        }
+        print!("{step}");
+        width += step.len();
+    }
+    println!();
 }
 
 #[cfg(test)]

@@ -232,7 +232,7 @@ impl Client {
                 let body = serde_json::from_str(&http.body).unwrap_or(Value::Null);
                 let response = read(&http, &body);
                 if call_ends(&sent, http.status) {
-                    if http.retried && call.idempotency_key.is_some() {
+                    if http.retried && http.replayed {
                         self.shared.history.attempt(number);
                     }
                     self.shared.trace.note(format_args!("c{} gets {response:?}", self.number));

@@ -57,7 +57,7 @@ pub struct Call {
     #[serde(rename = "asked")]
     pub request: Request,
     pub invoked_ns: u64,
-    /// The client's attempts, and one more if the node that responded may have retried the request itself.
+    /// The client's attempts, and one more if the response may repeat that to the node's own first attempt.
     pub attempts: u32,
     /// The number of attempts with a 503 whose code means that nothing was done.
     pub undone: u32,

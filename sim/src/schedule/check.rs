@@ -128,6 +128,7 @@ impl Schedule {
                 Some(format!("{name}: nodes: at least {LOSING_NODES_MIN}, so that the others can continue"))
             }
             (_, Scope::Node(Target::Node(number)) | Scope::Member(Target::Node(number))) => unknown(&[number]),
+            (_, Scope::Node(Target::Any) | Scope::Member(Target::Any)) => Some("node: `any` only in crash_at".into()),
             (_, Scope::Machines(numbers)) => unknown(&numbers),
             (_, Scope::Service(_, copy)) => {
                 (!(1..=COPIES).contains(&copy)).then(|| format!("there is no copy {copy}, only 1 to {COPIES}"))
@@ -170,6 +171,7 @@ impl Schedule {
             }
             FaultKind::CrashAt { nth, .. } => unless(nth > 0, "nth: 1 or more"),
             FaultKind::SlowPeer { max_ms, .. } => unless(max_ms > 0, "max_ms: above 0"),
+            FaultKind::SlowApply { entry_ms, .. } => unless((1..=5_000).contains(&entry_ms), "entry_ms: 1 to 5000"),
             FaultKind::Bandwidth { bytes_per_s } => unless(bytes_per_s > 0, "bytes_per_s: above 0"),
             FaultKind::SlowFailover { sync_ms } => unless((1..=1_000).contains(&sync_ms), "sync_ms: 1 to 1000"),
             FaultKind::LargeFramesLost { bytes_max, .. } => {

@@ -51,10 +51,12 @@ pub const FAMILIES: &[Family] = &[
     family("clock_jump", &["clock_jump"], [15, 0, 25], 0, clock_jump),
     family("clock_drift", &["clock_drift"], [3, 0, 20], 500, clock_drift),
     family("slow_disk", &["slow_disk"], [20, 10, 25], 500, slow_disk),
+    family("slow_apply", &["slow_apply"], [12, 0, 10], 500, slow_apply),
     family("hung_disk", &["hung_disk"], [8, 0, 10], 200, |it| FaultKind::HungDisk { node: it.target() }),
     family("broken_disk", &["failed_sync", "full_disk"], [5, 0, 15], 200, broken_disk),
     family("losses", &["damage", "bad_block", "wipe"], [10, 0, 20], 100, losses),
     family("transfer", &["transfer"], [65, 0, 30], 0, transfer),
+    family("prefer", &["prefer"], [5, 0, 10], 1_000, |it| FaultKind::Prefer { node: Target::Node(it.machine()) }),
     family("members", &["leave", "demote"], [10, 0, 20], 300, members),
     family("copy", &["copy"], [10, 0, 5], 1_000, |it| FaultKind::Copy { node: it.member(), apart: it.coin() }),
     family("move", &["move"], [12, 0, 10], 30, |it| FaultKind::Move { node: it.member() }),
@@ -179,6 +181,10 @@ fn clock_drift(dice: &mut Dice) -> FaultKind {
 
 fn slow_disk(dice: &mut Dice) -> FaultKind {
     FaultKind::SlowDisk { node: dice.target(), max_ms: magnitude(&mut dice.rng, 10..=1_000) }
+}
+
+fn slow_apply(dice: &mut Dice) -> FaultKind {
+    FaultKind::SlowApply { node: dice.target(), entry_ms: magnitude(&mut dice.rng, 30..=1_000) }
 }
 
 fn broken_disk(dice: &mut Dice) -> FaultKind {

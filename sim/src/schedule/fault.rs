@@ -52,7 +52,7 @@ pub enum FaultKind {
     /// All nodes crash at once.
     CrashAll { power: bool },
     /// The process is killed when it reaches the point for the `nth` time from now, if it does. It is started again
-    /// when the time is up. With `power`, unsynced bytes are lost too.
+    /// when the time is up, or at once if the node is `any`. With `power`, unsynced bytes are lost too.
     CrashAt { node: Target, point: Point, nth: u32, power: bool },
     /// The fault `what` begins at the next failpoint or [step](STEPS) with this name, if there is one. It ends when the
     /// time is up, or after `lasts_ms` if that is earlier.
@@ -181,6 +181,8 @@ pub enum FaultKind {
     ClockDrift { node: Target, ppm: i64 },
     /// Each synced write of the node takes up to this long, in milliseconds.
     SlowDisk { node: Target, max_ms: u64 },
+    /// The node takes this long to apply each entry, in milliseconds. It stores and acknowledges entries as usual.
+    SlowApply { node: Target, entry_ms: u64 },
     /// No write to the node's log returns until the time is up.
     HungDisk { node: Target },
     /// Every sync fails. The node stops, and is started again without its unsynced bytes when the time is up.
@@ -192,6 +194,8 @@ pub enum FaultKind {
     LyingDisk { node: Target },
     /// Leadership is transferred to this node.
     Transfer { node: Target },
+    /// An operator prefers this node as the leader, until the time is up.
+    Prefer { node: Target },
     /// The provider is unreachable.
     BankOutage {},
     /// Each authorisation that begins meanwhile takes this much longer, in milliseconds.
@@ -227,6 +231,8 @@ pub enum Target {
     There,
     /// The spare machine, while it runs a copy.
     Copy,
+    /// The first node that reaches the point of `crash_at`.
+    Any,
 }
 
 impl fmt::Display for Target {
@@ -237,6 +243,7 @@ impl fmt::Display for Target {
             Target::Follower => f.write_str("follower"),
             Target::There => f.write_str("there"),
             Target::Copy => f.write_str("copy"),
+            Target::Any => f.write_str("any"),
         }
     }
 }
@@ -256,6 +263,7 @@ impl TryFrom<String> for Target {
             "follower" => Ok(Target::Follower),
             "there" => Ok(Target::There),
             "copy" => Ok(Target::Copy),
+            "any" => Ok(Target::Any),
             _ => {
                 let number = text.strip_prefix('n').and_then(|digits| digits.parse().ok());
                 number
@@ -289,6 +297,7 @@ impl FaultKind {
         match self {
             FaultKind::Crash { node, .. } => ("crash", Scope::Node(*node)),
             FaultKind::CrashAll { .. } => ("crash_all", Scope::Cluster),
+            FaultKind::CrashAt { node: Target::Any, .. } => ("crash_at", Scope::Cluster),
             FaultKind::CrashAt { node, .. } => ("crash_at", Scope::Node(*node)),
             FaultKind::Aimed { .. } => ("aimed", Scope::Cluster),
             FaultKind::Pause { node } => ("pause", Scope::Node(*node)),
@@ -338,11 +347,13 @@ impl FaultKind {
             FaultKind::ClockJump { node, .. } => ("clock_jump", Scope::Node(*node)),
             FaultKind::ClockDrift { node, .. } => ("clock_drift", Scope::Node(*node)),
             FaultKind::SlowDisk { node, .. } => ("slow_disk", Scope::Node(*node)),
+            FaultKind::SlowApply { node, .. } => ("slow_apply", Scope::Node(*node)),
             FaultKind::HungDisk { node } => ("hung_disk", Scope::Node(*node)),
             FaultKind::FailedSync { node } => ("failed_sync", Scope::Node(*node)),
             FaultKind::FullDisk { node } => ("full_disk", Scope::Node(*node)),
             FaultKind::LyingDisk { node } => ("lying_disk", Scope::Node(*node)),
             FaultKind::Transfer { node } => ("transfer", Scope::Node(*node)),
+            FaultKind::Prefer { node } => ("prefer", Scope::Node(*node)),
             FaultKind::BankOutage {} => ("bank_outage", Scope::SimProvider),
             FaultKind::SlowBank { .. } => ("slow_bank", Scope::SimProvider),
             FaultKind::BrokerAway {} => ("broker_away", Scope::Broker),

@@ -78,7 +78,7 @@ pub struct Schedule {
     pub founders: u32,
     /// How long clients work and faults happen, in milliseconds. Then everything is healed and judged.
     pub duration_ms: u64,
-    /// Whether faults may combine so that the cluster never recovers. Only safety is judged then.
+    /// Whether faults may combine so that the cluster never recovers. Liveness is then judged only during the run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub safety_only: bool,
     pub workload: Load,

@@ -23,7 +23,7 @@ impl World {
         if let Some(leader) = self.leader_other_than(number).await {
             if kills_leader {
                 let point = Point::BeforeMembershipApply;
-                self.armed.lock().push(Armed { fault, number: leader, point, left: 1, power: false });
+                self.armed.lock().push(Armed { fault, number: Some(leader), point, left: 1, power: false });
             }
             // The operator does not wait for the response of a leader that has died.
             let died = self.wait_until(Duration::MAX, |world| !world.env.live.lock().contains_key(&leader));

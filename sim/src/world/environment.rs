@@ -30,9 +30,11 @@ use super::listeners::{HeardEvents, RecordedEmail, TicketCopy};
 use super::members::{Members, http_addr, ip};
 use super::network::NetworkFaults;
 use super::observer::{Observed, Stop};
+use super::service_client::LateReport;
 use super::triggers::Triggers;
 use crate::checks::lineages::EndedLineages;
 use crate::random::number as stream_number;
+use crate::reach::Reach;
 use crate::schedule::{LinkDelay, Program};
 use crate::trace::Trace;
 
@@ -49,6 +51,8 @@ pub struct Machine {
     pub is_upgraded: AtomicBool,
     /// The port of its peer address. A move raises it.
     pub peer_port: AtomicU16,
+    /// The number of times that it has died.
+    pub deaths: AtomicU32,
     /// The highest version that the older build knows.
     older_version: Version,
     /// The backup from which the machine has to create a new cluster.
@@ -65,6 +69,7 @@ impl Machine {
             clock,
             is_upgraded,
             peer_port: PEER_PORT.into(),
+            deaths: AtomicU32::new(0),
             older_version,
             backup: Mutex::default(),
         }
@@ -97,6 +102,7 @@ impl Machine {
 
     /// Ends the machine's life. With `power`, its unsynced data is lost too.
     pub fn die(&self, power: bool) {
+        self.deaths.fetch_add(1, Ordering::Relaxed);
         let mut disk = self.disk.lock();
         *disk = if power { disk.power_lost() } else { disk.process_killed() };
     }
@@ -123,6 +129,10 @@ pub struct Environment {
     pub archive_interval: Option<Duration>,
     pub sent_mail: Arc<RecordedEmail>,
     pub hard_states: Mutex<HardStates>,
+    /// The services' reports, and the crashes at steps of storage.
+    pub reach: Mutex<Reach>,
+    /// The reports that wait for a newer one to overtake them.
+    pub late_reports: Mutex<Vec<LateReport>>,
     pub ticket_copy: TicketCopy,
     pub heard_events: HeardEvents,
     /// All events, with those that the ledger has dropped.

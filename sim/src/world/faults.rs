@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_raft::apply_time;
 use holdfast_raft::membership_plan::Change;
 use holdfast_raft::node::Evidence;
 use madsim::net::Endpoint;
@@ -14,6 +15,7 @@ use rand::seq::SliceRandom;
 use tokio::time::sleep;
 
 use super::clocks::elapsed;
+use super::hard_states::HardState;
 use super::liveness::ballast;
 use super::members::{http_addr, ip};
 use super::points::{Armed, Reached};
@@ -170,7 +172,7 @@ impl World {
             FaultKind::Crash { power, .. } => self.crash(node(), id, power),
             FaultKind::CrashAll { power } => self.env.machines.keys().for_each(|number| self.crash(*number, id, power)),
             FaultKind::CrashAt { point, nth, power, .. } => {
-                self.armed.lock().push(Armed { fault: id, number: node(), point, left: nth, power });
+                self.armed.lock().push(Armed { fault: id, number: target, point, left: nth, power });
             }
             FaultKind::Aimed { .. } => unreachable!("its inner fault takes its place"),
             FaultKind::Pause { .. } => self.pause(node(), id),
@@ -197,6 +199,10 @@ impl World {
                 let (least_us, most_us) = self.cluster.sync_us_of(node());
                 machine().disk().set_latency(latency((least_us, most_us + max_ms * 1_000)));
             }
+            FaultKind::SlowApply { entry_ms, .. } => {
+                apply_time::set(self.network_id(node()), Duration::from_millis(entry_ms));
+            }
+            FaultKind::Prefer { .. } => self.operate(self.clone().prefer(node(), ends)),
             FaultKind::HungDisk { .. } => self.operate(self.clone().hang_disk(node(), ends)),
             FaultKind::FailedSync { .. } => {
                 take(&mut self.active_faults.lock().broken, node(), id);
@@ -279,8 +285,7 @@ impl World {
             | FaultKind::Damage { .. }
             | FaultKind::BadBlock { .. } => self.recover(node(), id),
             FaultKind::CrashAll { .. } => self.env.machines.keys().for_each(|number| self.recover(*number, id)),
-            FaultKind::CrashAt { .. } => self.disarm(node(), id),
-            FaultKind::Undo { .. } => self.env.machines.keys().for_each(|number| self.disarm(*number, id)),
+            FaultKind::CrashAt { .. } | FaultKind::Undo { .. } => self.disarm(id),
             FaultKind::Copy { .. } | FaultKind::CopyBehindPartition { .. } => {
                 self.records.lock().separations.clear();
                 self.env.network.end(id);
@@ -308,6 +313,7 @@ impl World {
             FaultKind::ClientLoss { .. } => self.clients.loss_permille.store(0, Ordering::Relaxed),
             FaultKind::ClockDrift { .. } => machine().clock.drift(0),
             FaultKind::SlowDisk { .. } => self.reset_disk_speed(node()),
+            FaultKind::SlowApply { .. } => apply_time::set(self.network_id(node()), Duration::ZERO),
             FaultKind::FailedSync { .. } | FaultKind::FullDisk { .. } => self.repair_disk(node(), id),
             FaultKind::LyingDisk { .. } => machine().disk().ignore_syncs(false),
             FaultKind::Wipe { keeps_identity, .. } => self.recover_without_disk(node(), id, keeps_identity),
@@ -321,7 +327,12 @@ impl World {
             FaultKind::StoreFaults { .. } => self.env.store.misbehave(0),
             FaultKind::BankOutage {} => self.env.bank.outage(false),
             FaultKind::SlowBank { .. } => self.env.bank.delay_authorisations(Duration::ZERO),
-            FaultKind::BrokerAway {} | FaultKind::BrokerWiped {} => self.env.broker.away(false),
+            FaultKind::BrokerAway {} | FaultKind::BrokerWiped {} => {
+                if (1..fault.for_ms).contains(&self.cluster.outbox_retention_ms) {
+                    self.env.hard_states.lock().reached.insert(HardState::OutageBeyondRetention);
+                }
+                self.env.broker.away(false);
+            }
             FaultKind::BrokerRestored {} => self.env.broker.set_back(id),
             FaultKind::BrokerFaults { .. } => self.env.broker.misbehave(0),
             FaultKind::ServiceFaults { .. } => self.env.service_fault_permille.store(0, Ordering::Relaxed),
@@ -343,6 +354,7 @@ impl World {
             | FaultKind::StoreLosesSegment { .. }
             | FaultKind::Overload { .. }
             | FaultKind::Transfer { .. }
+            | FaultKind::Prefer { .. }
             | FaultKind::BrokerLosesEnd { .. } => {}
         }
     }

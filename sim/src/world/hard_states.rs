@@ -15,15 +15,19 @@ pub enum HardState {
     CrashAtMembershipChange,
     CrashAtSnapshotInstall,
     PurchaseAfterRestore,
+    OvertakenReport,
+    OutageBeyondRetention,
 }
 
 /// All hard states, each with its description.
-pub const HARD_STATES: [(HardState, &str); 5] = [
+pub const HARD_STATES: [(HardState, &str); 7] = [
     (HardState::UncommittedCopy, "a partition while the move to a copied node is uncommitted"),
     (HardState::PowerLossAtVote, "a power loss right after a vote"),
     (HardState::CrashAtMembershipChange, "a crash while a membership change is applied"),
     (HardState::CrashAtSnapshotInstall, "a crash while a snapshot is installed"),
     (HardState::PurchaseAfterRestore, "a purchase after a restore"),
+    (HardState::OvertakenReport, "a service's report that arrives after a newer one"),
+    (HardState::OutageBeyondRetention, "an outage of the broker that outlasts the retention of events"),
 ];
 
 /// The hard states of one run.

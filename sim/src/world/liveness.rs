@@ -3,6 +3,9 @@
 //! The operator proposes a command at every machine, once a second. If the faults stay the same for a bound and spare a
 //! majority of the voters, a majority must have acknowledged a write within that bound. Which machines do is up to the
 //! cluster, because a leader that still has a quorum may stay although another majority is better connected.
+//!
+//! The work behind those writes must go on too. Each healthy machine that reaches the leader must apply the entries of
+//! one bound ago, and the broker must get their events.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,6 +19,7 @@ use parking_lot::Mutex;
 use tokio::time::sleep;
 
 use super::World;
+use super::archive::peek;
 use super::clocks::elapsed;
 use super::environment::STALL_MS;
 use super::members::http_addr;
@@ -30,6 +34,8 @@ const ELECTIONS_MAX: u32 = 5;
 /// The messages and syncs, one after the other, that the elections and the first write may take in addition.
 const MESSAGES_MAX: u32 = 24;
 const SYNCS_MAX: u32 = 16;
+/// The election timeouts within which a leader without the time hands over, after an attempt that has just failed.
+const HAND_OVER_ELECTIONS: u32 = 12;
 /// The election timeouts, of a second or more, after which a leader whose entries do not arrive steps down.
 const STALLED_ELECTIONS: u32 = 5;
 
@@ -42,6 +48,27 @@ struct Situation {
     machines: Vec<(u32, NodeId, BTreeSet<NodeId>)>,
     /// Whether the leader must reject writes, because wrong clocks keep it from learning the time.
     lacks_time: bool,
+    /// Whether the leader applies slowly. It may keep its place while its lag is a few seconds.
+    is_slow: bool,
+}
+
+/// The leader's position at one time.
+#[derive(Clone, Copy)]
+struct Position {
+    at: Duration,
+    leader: u32,
+    index: u64,
+    lineage: u16,
+    event_seq: u64,
+}
+
+/// What the faults leave of the cluster.
+struct Health {
+    /// How long writes may pause.
+    bound: Duration,
+    fit: Vec<u32>,
+    /// The links that pass nothing.
+    cut: BTreeSet<(u32, u32)>,
 }
 
 fn voters(status: &Status) -> BTreeSet<NodeId> {
@@ -79,22 +106,27 @@ impl World {
             let (mut situation, mut since, mut is_noted) = (world.situation(), elapsed(), false);
             // The voters when the cluster was last whole. Others may be those of a joint configuration.
             let mut settled = BTreeSet::new();
+            let mut positions: Vec<Position> = Vec::new();
             while elapsed() < ends {
                 let now = world.situation();
                 if now != situation {
                     (situation, since, is_noted) = (now, elapsed(), false);
+                    positions.clear();
                 } else if situation.faults.1 == 0 && world.has_expected_members() {
                     settled = situation.machines.iter().map(|(_, id, _)| *id).collect();
                 }
-                if let Some(bound) = world.outage_max(&situation, &settled).filter(|bound| since + *bound < elapsed()) {
+                positions.extend(world.position());
+                if let Some(health) = world.health(&situation, &settled).filter(|it| since + it.bound < elapsed()) {
+                    let bound = health.bound;
                     let times = acknowledged.lock();
                     let writing = times.values().filter(|at| **at + bound >= elapsed()).count();
                     if writing <= settled.len() / 2 {
                         let (ms, all) = (bound.as_millis(), settled.len());
                         let text = format!("{writing} of {all} voters wrote within {ms} ms, with a healthy majority");
-                        world.env.trace.note(format_args!("{text}"));
-                        world.env.observed.lock().violations.insert(Finding::new(Class::Liveness, text));
-                        return;
+                        return world.find_stuck(text);
+                    }
+                    if let Some(text) = world.lack_of_progress(&health, &positions) {
+                        return world.find_stuck(text);
                     }
                     if situation.faults.1 > 0 && !std::mem::replace(&mut is_noted, true) {
                         world.env.trace.note(format_args!("writes go on under faults"));
@@ -115,16 +147,51 @@ impl World {
         });
     }
 
-    fn situation(&self) -> Situation {
-        let machines = self.statuses().into_iter().map(|(number, status)| (number, status.node_id, voters(&status)));
-        let lacks_time = self.leader().is_some_and(|leader| self.lacks_time(leader));
-        let faults = self.active_faults.lock();
-        Situation { faults: (faults.begun, faults.running.len()), machines: machines.collect(), lacks_time }
+    fn find_stuck(&self, text: String) {
+        self.env.trace.note(format_args!("{text}"));
+        self.env.observed.lock().violations.insert(Finding::new(Class::Liveness, text));
     }
 
-    /// Returns how long writes may pause. `None` if the faults spare no majority of the `settled` voters.
-    fn outage_max(&self, situation: &Situation, settled: &BTreeSet<NodeId>) -> Option<Duration> {
-        if situation.lacks_time {
+    fn situation(&self) -> Situation {
+        let machines = self.statuses().into_iter().map(|(number, status)| (number, status.node_id, voters(&status)));
+        let leader = self.leader();
+        let lacks_time = leader.is_some_and(|leader| self.lacks_time(leader));
+        let faults = self.active_faults.lock();
+        let mut running = faults.running.values();
+        let is_slow = running.any(|(what, target)| matches!(what, FaultKind::SlowApply { .. }) && *target == leader);
+        Situation { faults: (faults.begun, faults.running.len()), machines: machines.collect(), lacks_time, is_slow }
+    }
+
+    fn position(&self) -> Option<Position> {
+        let leader = self.leader()?;
+        let node = self.env.live.lock().get(&leader)?.clone();
+        peek(&node, |state| {
+            let meta = state.meta();
+            Ok(Position { at: elapsed(), leader, index: meta.index, lineage: meta.lineage, event_seq: meta.event_seq })
+        })
+    }
+
+    /// Describes work that has not reached the position of one bound ago, if one healthy leader has led since then.
+    fn lack_of_progress(&self, health: &Health, positions: &[Position]) -> Option<String> {
+        let from = positions.iter().rposition(|position| position.at + health.bound < elapsed())?;
+        let Position { leader, index, lineage, event_seq, .. } = positions[from];
+        if !health.fit.contains(&leader) || positions[from..].iter().any(|position| position.leader != leader) {
+            return None;
+        }
+        self.env.observed.lock().judge("progress", None);
+        let is_linked = |number: u32| has_clique(&[leader, number], 2, &health.cut);
+        let mut fit = self.statuses().into_iter().filter(|(number, _)| health.fit.contains(number));
+        let ms = health.bound.as_millis();
+        if let Some((number, _)) = fit.find(|(number, status)| is_linked(*number) && status.applied_index < index) {
+            return Some(format!("n{number} is healthy, and has not applied entry {index} within {ms} ms"));
+        }
+        let is_unpublished = self.has_sound_broker && self.env.broker.published(lineage) < event_seq;
+        is_unpublished.then(|| format!("event {event_seq} was not published within {ms} ms, with a healthy majority"))
+    }
+
+    /// Returns `None` if the faults spare no majority of the `settled` voters.
+    fn health(&self, situation: &Situation, settled: &BTreeSet<NodeId>) -> Option<Health> {
+        if situation.is_slow {
             return None;
         }
         let faults = self.active_faults.lock();
@@ -160,7 +227,9 @@ impl World {
                     unfit.extend(*target);
                     unnoticed += election.max(Duration::from_secs(1)) * STALLED_ELECTIONS;
                 }
-                FaultKind::SlowCatchUp { .. } | FaultKind::StartTwice { .. } => unfit.extend(*target),
+                FaultKind::SlowApply { .. } | FaultKind::SlowCatchUp { .. } | FaultKind::StartTwice { .. } => {
+                    unfit.extend(*target)
+                }
                 FaultKind::WrongPeer { at, .. } => _ = unfit.insert(at),
                 FaultKind::FalseEvidence { .. } => cut.extend(self.env.network.severed(self.env.members.all())),
                 _ => {}
@@ -171,8 +240,12 @@ impl World {
         };
         let fit: Vec<u32> = situation.machines.iter().filter(is_fit).map(|(number, _, _)| *number).collect();
         let work = self.cluster.message_max() * MESSAGES_MAX + sync * SYNCS_MAX;
-        has_clique(&fit, settled.len() / 2 + 1, &cut)
-            .then_some(unnoticed + election * ELECTIONS_MAX + work + PROBE_INTERVAL)
+        if situation.lacks_time {
+            let has_successor = cut.is_empty() && fit.iter().any(|number| !self.lacks_time(*number));
+            unnoticed += has_successor.then_some(election * HAND_OVER_ELECTIONS)?;
+        }
+        let bound = unnoticed + election * ELECTIONS_MAX + work + PROBE_INTERVAL;
+        has_clique(&fit, settled.len() / 2 + 1, &cut).then_some(Health { bound, fit, cut })
     }
 }
 

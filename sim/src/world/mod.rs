@@ -33,15 +33,17 @@ pub mod network;
 pub mod observer;
 mod operator;
 mod points;
+mod preference;
 mod probe;
 mod records;
 mod replay;
 mod restore;
 pub mod rpc;
 mod scripts;
-mod service_client;
+pub mod service_client;
 pub mod services;
 mod steps;
+mod successors;
 pub mod triggers;
 mod watch;
 pub mod witness;
@@ -66,9 +68,10 @@ use members::ip;
 use points::Armed;
 pub use points::Reached;
 use records::MachineRecords;
+use successors::Successors;
 
 use crate::clients::client::Clients;
-use crate::schedule::{COPIES, Cluster, FaultKind, Program, Schedule, Target};
+use crate::schedule::{COPIES, Cluster, FaultKind, Program, Schedule, Scope, Target};
 
 /// The interval between two polls of the machines.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -99,7 +102,10 @@ pub struct World {
     looked: Mutex<LastPoll>,
     armed: Mutex<Vec<Armed>>,
     safety_only: bool,
+    /// Whether the broker works for the whole run.
+    has_sound_broker: bool,
     consensus: Mutex<Consensus>,
+    successors: Mutex<Successors>,
     records: Mutex<MachineRecords>,
     /// Nodes that died at one of their own points, where they cannot be dropped.
     dead_nodes: Mutex<Vec<Node>>,
@@ -182,7 +188,9 @@ impl World {
             looked: Mutex::default(),
             armed: Mutex::default(),
             safety_only: schedule.safety_only,
+            has_sound_broker: schedule.faults.iter().all(|fault| fault.what.action().scope() != Scope::Broker),
             consensus: Mutex::default(),
+            successors: Mutex::default(),
             records: Mutex::default(),
             dead_nodes: Mutex::default(),
         }
@@ -192,7 +200,7 @@ impl World {
         match target {
             Target::Node(number) => Some(number),
             Target::Leader => self.leader(),
-            Target::There => None,
+            Target::There | Target::Any => None,
             Target::Copy => Some(self.spare()),
             Target::Follower => {
                 let leader = self.leader();

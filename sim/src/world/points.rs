@@ -2,11 +2,17 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use holdfast_raft::failpoint::{self, Point};
+use tokio::time::sleep;
 
 use super::clocks::elapsed;
 use super::{LastPoll, World, role};
+use crate::reach::Area;
+
+/// The time for which a machine stays down if a fault has waited for any machine.
+const RESTART_AFTER: Duration = Duration::from_millis(100);
 
 /// A fault, the role of the affected node, and the situation of the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,7 +28,8 @@ pub struct Reached {
 /// A machine that will die at a point.
 pub(super) struct Armed {
     pub(super) fault: u32,
-    pub(super) number: u32,
+    /// `None` for the first machine that reaches the point.
+    pub(super) number: Option<u32>,
     pub(super) point: Point,
     /// The remaining number of passes until it dies.
     pub(super) left: u32,
@@ -41,9 +48,9 @@ impl World {
     }
 
     /// Ends a fault that kills a machine at a point, and restarts the machine if it has died there.
-    pub(super) fn disarm(&self, number: u32, fault: u32) {
+    pub(super) fn disarm(&self, fault: u32) {
         self.armed.lock().retain(|armed| armed.fault != fault);
-        self.recover(number, fault);
+        self.env.machines.keys().for_each(|number| self.recover(*number, fault));
     }
 
     /// Returns the machine of the cluster on which the caller runs.
@@ -55,7 +62,7 @@ impl World {
     /// Handles a node that has reached a point. If the machine is to die there, it does so at once: its disk takes no
     /// more writes and none of its tasks runs again. A node may repair only corruption that a fault has caused;
     /// otherwise it hides that it lost data.
-    fn at_point(&self, point: Point) {
+    fn at_point(self: &Arc<World>, point: Point) {
         let Some(number) = self.machine_here() else { return };
         let LastPoll { leader, phase } = *self.looked.lock();
         let leads = leader == Some(number);
@@ -74,20 +81,27 @@ impl World {
         self.env.triggers.reach(point.name(), number);
         let due = {
             let mut armed = self.armed.lock();
-            let Some(at) = armed.iter().position(|armed| armed.number == number && armed.point == point) else {
-                return;
-            };
+            let is_here = |armed: &Armed| armed.number.is_none_or(|own| own == number) && armed.point == point;
+            let Some(at) = armed.iter().position(is_here) else { return };
             armed[at].left -= 1;
             if armed[at].left > 0 { None } else { Some(armed.remove(at)) }
         };
-        let Some(Armed { fault, power, .. }) = due else { return };
+        let Some(Armed { fault, power, number: awaited, .. }) = due else { return };
         self.env.trace.note(format_args!("fault {fault} strikes n{number} at {}", point.name()));
         let died = Reached { fault: "crash_at", point: point.name(), role: role(leads), phase };
         self.reached.lock().insert(died);
         // The node itself calls this function, so it is kept until the call has ended.
         let node = self.env.live.lock().remove(&number);
         self.dead_nodes.lock().extend(node);
+        self.env.reach.lock().count(Area::Storage, point.name(), 1);
         self.crash(number, fault, power);
+        if awaited.is_none() {
+            let world = self.clone();
+            self.operate(async move {
+                sleep(RESTART_AFTER).await;
+                world.recover(number, fault);
+            });
+        }
     }
 
     /// Returns the situations in which faults have struck so far.

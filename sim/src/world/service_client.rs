@@ -22,15 +22,19 @@ use tokio::time::sleep;
 
 use super::clocks::elapsed;
 use super::environment::Environment;
+use super::hard_states::HardState;
 use super::members::http_addr;
 use super::outside;
 use super::rpc::{HttpCall, HttpResponse};
 use crate::random::stream;
+use crate::reach::{Area, report_name};
 
 /// The longest time for one call.
 const WAIT: Duration = Duration::from_secs(2);
 /// The longest delay of a late call, in milliseconds.
 const LATE_MS_MAX: u64 = 3_000;
+/// The most reports that overtake an older one.
+const NEWER_REPORTS_MAX: u32 = 3;
 
 /// What happens to a call that has a fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,6 +43,29 @@ enum Fate {
     ResponseLost,
     Repeated,
     Late,
+    /// It arrives right after a newer report about the same thing.
+    Overtaken,
+}
+
+/// A report that waits for newer ones.
+pub struct LateReport {
+    call: HttpCall,
+    /// The number of those that still come first.
+    newer: u32,
+}
+
+/// Returns the part of a report's path that names its payment, its charge or its kind.
+fn subject(call: &HttpCall) -> impl Iterator<Item = &str> {
+    call.path.split('/').take(5)
+}
+
+/// Delivers a call after a delay, whatever becomes of the service.
+fn deliver_later(node: u32, call: HttpCall, delay: Duration) {
+    outside().spawn(async move {
+        sleep(delay).await;
+        let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
+        _ = endpoint.call_timeout(http_addr(node), call, WAIT).await;
+    });
 }
 
 /// A client for the routes of any node.
@@ -75,17 +102,36 @@ impl ServiceClient {
         if !rng.random_ratio(self.env.service_fault_permille.load(Ordering::Relaxed), 1_000) {
             return None;
         }
-        let fate = [Fate::Lost, Fate::ResponseLost, Fate::Repeated, Fate::Late][rng.random_range(0..4)];
+        let fate = match call.method != "GET" && rng.random() {
+            true => Fate::Overtaken,
+            false => [Fate::Lost, Fate::ResponseLost, Fate::Repeated, Fate::Late][rng.random_range(0..4)],
+        };
         self.env.trace.note(format_args!("service call {} {}: {fate:?}", call.method, call.path));
-        if matches!(fate, Fate::Repeated | Fate::Late) {
-            let (call, delay) = (call.clone(), Duration::from_millis(rng.random_range(0..LATE_MS_MAX)));
-            outside().spawn(async move {
-                sleep(delay).await;
-                let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
-                _ = endpoint.call_timeout(http_addr(node), call, WAIT).await;
-            });
+        match fate {
+            Fate::Repeated | Fate::Late => {
+                deliver_later(node, call.clone(), Duration::from_millis(rng.random_range(0..LATE_MS_MAX)));
+            }
+            Fate::Overtaken => {
+                let newer = rng.random_range(1..=NEWER_REPORTS_MAX);
+                self.env.late_reports.lock().push(LateReport { call: call.clone(), newer });
+            }
+            Fate::Lost | Fate::ResponseLost => {}
         }
         Some(fate)
+    }
+
+    /// Counts a report that the ledger has accepted, and delivers those that it has overtaken.
+    fn note_report(&self, node: u32, report: &HttpCall) {
+        self.env.reach.lock().count(Area::Service, &report_name(&report.path), 1);
+        let is_due = |late: &mut LateReport| {
+            late.newer -= u32::from(subject(&late.call).eq(subject(report)));
+            late.newer == 0
+        };
+        for LateReport { call, .. } in self.env.late_reports.lock().extract_if(.., is_due) {
+            self.env.trace.note(format_args!("service call {} arrives after {}", call.path, report.path));
+            self.env.hard_states.lock().reached.insert(HardState::OvertakenReport);
+            deliver_later(node, call, Duration::ZERO);
+        }
     }
 }
 
@@ -96,9 +142,10 @@ impl Api for ServiceClient {
             let call = call(&request);
             let fate = self.draw_fate(node, &call);
             self.env.triggers.reach("service_call", 0);
+            let report = (call.method != "GET").then(|| call.clone());
             let lost = || Err(std::io::Error::other("the connection broke"));
             let asked = match fate {
-                Some(Fate::Lost | Fate::Late) => lost(),
+                Some(Fate::Lost | Fate::Late | Fate::Overtaken) => lost(),
                 Some(Fate::ResponseLost) => self.endpoint.call_timeout(http_addr(node), call, WAIT).await.and(lost()),
                 Some(Fate::Repeated) | None => self.endpoint.call_timeout(http_addr(node), call, WAIT).await,
             };
@@ -108,6 +155,9 @@ impl Api for ServiceClient {
             })?;
             if matches!(reply.status, 401 | 500..) {
                 self.ask_another(node);
+            }
+            if let Some(report) = report.filter(|_| reply.status < 300) {
+                self.note_report(node, &report);
             }
             Ok(response(reply))
         }

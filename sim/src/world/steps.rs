@@ -33,10 +33,16 @@ impl World {
                 triggers.reach("proposal", number);
                 seen.propose(request, &batch::payload(group.needs(), 0, [group].into_iter()));
             }
-            Step::ProposalEnds { request, error } => {
-                let hashes = seen.proposals.remove(&request).unwrap_or_default();
-                if error.is_some_and(|error| *error != Unavailable::Unknown) {
-                    seen.evidence.proposals.extend(hashes.into_iter().map(|hash| ProposalStep::NotDone { hash }));
+            Step::ProposalEnds { request, response } => {
+                let hashes = seen.proposals.remove(&request).unwrap_or_default().into_iter();
+                let steps = &mut seen.evidence.proposals;
+                match response {
+                    Ok(responses) => {
+                        let refused = hashes.zip(responses).filter(|(_, response)| !response.outcome.is_recorded());
+                        steps.extend(refused.map(|(hash, _)| ProposalStep::Refused { hash }));
+                    }
+                    Err(Unavailable::Unknown) => {}
+                    Err(_) => steps.extend(hashes.map(|hash| ProposalStep::NotDone { hash })),
                 }
             }
             Step::Appended { entries } => {
@@ -62,7 +68,12 @@ impl World {
                 self.check_victory(number, vote);
             }
             Step::Granted { voter, addr, term } => self.check_grant(number, (term, voter, addr.into())),
-            Step::Applying { entry } => self.check_commit(number, entry, &seen.synced_ends),
+            Step::TransferBegins => self.note_transfer(number),
+            Step::TransferAllowed { to } => self.check_successor(number, to),
+            Step::Applying { entry } => {
+                self.note_applied(number, entry.log_id.index());
+                self.check_commit(number, entry, &seen.synced_ends);
+            }
             Step::Synced { end } => {
                 seen.synced_ends.insert(number, end);
                 seen.syncs += 1;

@@ -9,7 +9,7 @@ use holdfast_ledger::event::{Event, EventBody, EventType};
 use holdfast_ledger::id::{CategoryId, OrderId, UserId};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::outcome::Applied;
+use holdfast_ledger::outcome::{Applied, Reply};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::{State, query};
@@ -22,6 +22,7 @@ use parking_lot::{Mutex, MutexGuard};
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::checks::inside::evidence::{Committed, InsideEvidence, NewOrder, ProposalStep, WaitingList, kind_of};
+use crate::reach::{Area, Reach};
 
 /// The entries between two full scans of the state, at least.
 const SCAN_GAP_ENTRIES_MIN: usize = 30;
@@ -60,6 +61,15 @@ impl Witness {
 
     pub fn evidence(&self) -> InsideEvidence {
         self.witnessed().evidence.clone()
+    }
+
+    /// Counts the commands that have changed the ledger.
+    pub fn count_accepted(&self, reach: &mut Reach) {
+        for (submitted, outcome) in self.witnessed().evidence.log.iter().flat_map(|entry| &entry.decisions) {
+            if !outcome.replayed && outcome.settled.as_ref().is_ok_and(|reply| *reply != Reply::Unchanged) {
+                reach.count(Area::Command, &kind_of(&submitted.command), 1);
+            }
+        }
     }
 
     /// Returns the number of committed entries with commands.

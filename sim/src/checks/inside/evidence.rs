@@ -1,6 +1,7 @@
 //! The evidence that the [witness](crate::world::witness) gathers inside the nodes.
 
 use std::collections::BTreeMap;
+use std::fmt::{self, Write};
 
 use holdfast_ledger::command::{Command, Submitted};
 use holdfast_ledger::entities::PlaceStatus;
@@ -22,7 +23,20 @@ pub struct InsideEvidence {
 
 /// Returns the name of a command's variant.
 pub fn kind_of(command: &Command) -> String {
-    format!("{command:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
+    let mut name = FirstWord::default();
+    _ = write!(name, "{command:?}");
+    name.0
+}
+
+/// Ends the formatting after the first word, because the fields of a command are long.
+#[derive(Default)]
+struct FirstWord(String);
+
+impl fmt::Write for FirstWord {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.0.push_str(text);
+        Err(fmt::Error)
+    }
 }
 
 /// A committed entry, and its effect on lines and waiting lists.
@@ -79,6 +93,8 @@ pub enum ProposalStep {
     Proposed { hash: u128, kind: String, is_keyed: bool },
     /// Its caller was told that nothing was done.
     NotDone { hash: u128 },
+    /// Its caller got a refusal that no idempotency key records.
+    Refused { hash: u128 },
     /// A new entry of some node's log contains it.
     Logged { hash: u128 },
 }

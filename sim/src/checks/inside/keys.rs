@@ -17,21 +17,30 @@ struct Decision<'a> {
     outcome: &'a Outcome,
 }
 
-/// Returns how long a policy keeps a record at least, however many there are.
-fn kept_ms(policy: &Policy) -> u64 {
-    policy.idempotency_ttl_ms.min(policy.lock_ttl_ms + policy.payment_grace_ms)
+/// The time for which the README promises to keep a key, unless an operator sets another.
+const DAY_MS: u64 = 24 * 3_600_000;
+
+/// Returns how long a policy keeps a record. Only beyond its bound on their number may it drop them after a lock and its
+/// grace.
+fn kept_ms(policy: &Policy, keys: usize) -> u64 {
+    match keys as u64 > policy.idempotency_records_max {
+        true => policy.idempotency_ttl_ms.min(policy.lock_ttl_ms + policy.payment_grace_ms),
+        false => policy.idempotency_ttl_ms,
+    }
 }
 
 /// Checks that an accepted command is replayed while its key is kept, that another request under that key is rejected,
 /// and that a replay is the earlier outcome of the same request by the same user.
 pub fn keys(evidence: &Evidence) -> Vec<String> {
     let mut decisions: BTreeMap<_, Vec<Decision>> = BTreeMap::new();
-    let mut shortest_ms = kept_ms(&Policy::default());
+    let mut shortest_ms = DAY_MS;
+    let all = evidence.inside.log.iter().flat_map(|entry| &entry.decisions);
+    let keys = all.filter(|(submitted, _)| submitted.idempotency.is_some()).count();
     let mut wrong = Vec::new();
     for entry in final_log(evidence) {
         for (submitted, outcome) in &entry.decisions {
             if let Command::SetPolicy(policy) = &submitted.command {
-                shortest_ms = shortest_ms.min(kept_ms(policy));
+                shortest_ms = shortest_ms.min(kept_ms(policy, keys));
             }
             let Some((user, key)) = submitted.actor.user().zip(submitted.idempotency.as_ref()) else { continue };
             let earlier = decisions.entry((user, &key.key)).or_default();

@@ -41,28 +41,35 @@ struct Proposals<'a> {
     is_keyed: bool,
     /// The number of those that were not reported as not done.
     possible: u32,
+    /// The number of those among them that got a refusal which no key records.
+    refused: u32,
     logged: u32,
 }
 
-/// Checks that a proposal is in no log if it is reported as not done, and in at most one entry if it has no idempotency
-/// key. Even an entry that its own node discards may be committed by another leader.
+/// Checks that a proposal is in no log if it is reported as not done. It is in at most one entry if it has no idempotency
+/// key, or if it gets a refusal that the key does not record: another entry could carry it out after all. Even an entry
+/// that its own node discards may be committed by another leader.
 pub(super) fn proposals(evidence: &Evidence) -> Vec<String> {
     let mut commands: BTreeMap<u128, Proposals> = BTreeMap::new();
     let mut wrong = Vec::new();
     for step in &evidence.inside.proposals {
-        let (hash, not_done, logged) = match step {
+        let hash = match step {
             ProposalStep::Proposed { hash, kind, is_keyed } => {
-                let first = Proposals { kind, is_keyed: *is_keyed, possible: 0, logged: 0 };
+                let first = Proposals { kind, is_keyed: *is_keyed, possible: 0, refused: 0, logged: 0 };
                 commands.entry(*hash).or_insert(first).possible += 1;
                 continue;
             }
-            ProposalStep::NotDone { hash } => (hash, 1, 0),
-            ProposalStep::Logged { hash } => (hash, 0, 1),
+            ProposalStep::NotDone { hash } | ProposalStep::Refused { hash } | ProposalStep::Logged { hash } => hash,
         };
         // A restore and a new cluster write their first commands without a proposal.
         let Some(it) = commands.get_mut(hash) else { continue };
-        (it.possible, it.logged) = (it.possible - not_done, it.logged + logged);
-        if it.logged > it.possible && (it.possible == 0 || !it.is_keyed) {
+        match step {
+            ProposalStep::NotDone { .. } => it.possible -= 1,
+            ProposalStep::Refused { .. } => it.refused += 1,
+            _ => it.logged += 1,
+        }
+        let may_be_repeated = it.is_keyed && it.possible > it.refused;
+        if it.logged > it.possible && !may_be_repeated {
             let Proposals { kind, possible, logged, .. } = *it;
             wrong.push(format!("a {kind} is in {logged} entries, but only {possible} of its proposals may be done"));
             it.logged = possible;

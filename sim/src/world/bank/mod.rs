@@ -35,6 +35,7 @@ use super::clocks::elapsed;
 use super::outside;
 use super::triggers::Triggers;
 use crate::random::{magnitude, stream};
+use crate::reach::{Area, Reach};
 use crate::trace::Trace;
 
 /// A token with which payments succeed, and one with which they are declined.
@@ -74,6 +75,7 @@ pub struct SimProvider {
     at_once_percent: u32,
     redirected_percent: u32,
     accounts: Arc<Mutex<Accounts>>,
+    requests: Mutex<Reach>,
 }
 
 struct Accounts {
@@ -123,11 +125,21 @@ impl SimProvider {
             lost_answers_percent: LOST_RESPONSES_PERCENT[mood.random_range(0..LOST_RESPONSES_PERCENT.len())],
             slow_one_in: SLOW_ONE_IN[mood.random_range(0..SLOW_ONE_IN.len())],
             accounts: Arc::new(Mutex::new(accounts)),
+            requests: Mutex::default(),
         }
     }
 
     fn accounts(&self) -> MutexGuard<'_, Accounts> {
         self.accounts.lock()
+    }
+
+    fn count(&self, request: &str) {
+        self.requests.lock().count(Area::Service, request, 1);
+    }
+
+    /// Returns the number of requests of each kind.
+    pub fn requests(&self) -> Reach {
+        self.requests.lock().clone()
     }
 
     /// Begins or ends an outage.
@@ -297,6 +309,7 @@ impl PaymentProvider for SimProvider {
     }
 
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.count("create_intent");
         let (charge, percent) = (charge.clone(), self.at_once_percent);
         let redirected_percent = self.redirected_percent;
         self.step(key, PLAIN_STEP, move |Accounts { lines, rng, .. }, asked_ns| {
@@ -316,6 +329,7 @@ impl PaymentProvider for SimProvider {
         token: &'a str,
         _return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
+        self.count("authorize");
         if self.accounts().lines.get(intent_id).is_some_and(|line| line.is_redirected) {
             return self.redirect(key, intent_id);
         }
@@ -329,15 +343,18 @@ impl PaymentProvider for SimProvider {
     }
 
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
+        self.count("capture");
         self.advance((key, Duration::ZERO), intent_id, &[ChargeStatus::Authorized], ChargeStatus::Captured)
     }
 
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
+        self.count("void");
         let open = &[ChargeStatus::Created, ChargeStatus::Waiting, ChargeStatus::Authorized, ChargeStatus::Declined];
         self.advance((key, Duration::ZERO), intent_id, open, ChargeStatus::Voided)
     }
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
+        self.count("refund");
         let intent = intent_id.to_string();
         let step = self.step(key, PLAIN_STEP, move |Accounts { lines, .. }, asked_ns| {
             let line = lines.get_mut(&intent).ok_or(MISSING)?;
@@ -357,6 +374,7 @@ impl PaymentProvider for SimProvider {
         intent_id: &'a str,
         refund: &'a NewRefund,
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
+        self.count("refund_part");
         let (intent, tag, amount_minor) = (intent_id.to_string(), Some(refund.tag.clone()), refund.amount_minor);
         let step = self.step(key, (Duration::ZERO, REFUND_KEY_TTL), move |accounts, asked_ns| {
             let state = mishaps::first_state(accounts.mishaps.as_mut());
@@ -376,14 +394,17 @@ impl PaymentProvider for SimProvider {
         intent_id: &'a str,
         _: &'a str,
     ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
+        self.count("refunds");
         self.read(intent_id, Line::listed_refunds).boxed()
     }
 
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
+        self.count("money_back");
         self.read(&intent.id, Line::money_back).boxed()
     }
 
     fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<MoneyBackEvent>, ProviderError>> {
+        self.count("given_back");
         async move {
             self.take_time_up_to(SLOW_STEP_MS_MAX).await?;
             let is_recent = |refund: &SimRefund| epoch_s(refund.at_ns) >= since_s;
@@ -400,10 +421,12 @@ impl PaymentProvider for SimProvider {
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
+        self.count("inspect");
         self.read(intent_id, move |line| line.intent(intent_id)).boxed()
     }
 
     fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>> {
+        self.count("list");
         async move {
             self.take_time_up_to(SLOW_STEP_MS_MAX).await?;
             let accounts = self.accounts();

@@ -22,10 +22,12 @@ impl PayoutProvider for SimProvider {
         _email: &'a str,
         _country: &'a str,
     ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.count("create_account");
         Box::pin(async move { self.take_time_up_to(STEP_MS_MAX).await.map(|()| key.replace(':', "_")) })
     }
 
     fn is_ready<'a>(&'a self, _account: &'a str) -> BoxFuture<'a, Result<Option<bool>, ProviderError>> {
+        self.count("is_ready");
         Box::pin(async move { self.take_time_up_to(STEP_MS_MAX).await.map(|()| Some(true)) })
     }
 
@@ -34,6 +36,7 @@ impl PayoutProvider for SimProvider {
         _account: &'a str,
         return_url: &'a str,
     ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.count("onboarding_link");
         Box::pin(async move { self.take_time_up_to(STEP_MS_MAX).await.map(|()| return_url.into()) })
     }
 
@@ -43,6 +46,7 @@ impl PayoutProvider for SimProvider {
         ledger: &'a str,
         new: &'a NewTransfer,
     ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.count("transfer");
         let (key, ledger, new) = (key.to_string(), ledger.to_string(), new.clone());
         let (asked, trace) = (elapsed(), self.trace.clone());
         let effect = move |accounts: &mut Accounts| {
@@ -72,6 +76,7 @@ impl PayoutProvider for SimProvider {
         filter: TransferFilter<'a>,
         after: Option<&'a str>,
     ) -> BoxFuture<'a, Result<TransferPage, ProviderError>> {
+        self.count("transfers");
         Box::pin(async move {
             self.take_time_up_to(STEP_MS_MAX).await?;
             Ok(TransferPage::of(self.accounts().transfers.iter().rev(), filter, after, PAGE))
