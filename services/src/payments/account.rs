@@ -409,10 +409,11 @@ impl AccountWatch {
 /// Returns whether the ledger can record the news of a charge only after the payment's next step. A dispute may be
 /// faster than the record of its capture, and it may be opened while a refund is pending. Money that a void finds
 /// captured may become a lost charge. After a restore, or with a method that takes the money at once, a refund may even
-/// come before the record of the authorisation.
+/// come, and fail, before the record of the authorisation.
 fn is_early(row: &PaymentRow, step: PaymentStep, intent: &Intent) -> bool {
     let is_orphan = step == PaymentStep::Void && intent.standing == ChargeStatus::Captured;
-    let is_unrecorded = step == PaymentStep::Capture || step == PaymentStep::Authorize && intent.refunded_minor > 0;
+    let is_taken = matches!(intent.standing, ChargeStatus::Captured | ChargeStatus::Refunded);
+    let is_unrecorded = step == PaymentStep::Capture || step == PaymentStep::Authorize && is_taken;
     is_unrecorded || is_orphan || (intent.disputed && row.dispute.is_none())
 }
 
@@ -459,7 +460,9 @@ mod tests {
     #[test]
     fn a_refund_waits_for_the_record_of_its_payment() {
         assert!(is_early(&row::requested(1), PaymentStep::Authorize, &intent(500, false)));
-        assert!(!is_early(&row::requested(1), PaymentStep::Authorize, &intent(0, false)));
+        assert!(is_early(&row::requested(1), PaymentStep::Authorize, &intent(0, false)), "its refunds have failed");
+        let voided = Intent { standing: ChargeStatus::Voided, ..intent(0, false) };
+        assert!(!is_early(&row::requested(1), PaymentStep::Authorize, &voided));
     }
 
     /// A cluster at version 1 has no other record of a refund that comes back.

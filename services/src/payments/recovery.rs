@@ -29,6 +29,7 @@ use super::lost_charges::{self, provider_key};
 use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
 use super::reconcile::{ROWS_MAX, ReconcileError};
 use super::row::{PaymentRow, payments_of, report_step};
+use super::step::VOID_HELD;
 use crate::client::{RequestError, Signed};
 use crate::versions::Versioned;
 
@@ -213,8 +214,12 @@ impl<'a> Recovery<'a> {
             return Ok(ChargeStatus::Voided);
         };
         match self.provider.inspect(&intent.id).await?.standing {
+            ChargeStatus::Held => {
+                let voided = self.provider.void(&provider_key(order, VOID_HELD, &intent.id), &intent.id).await;
+                voided.map(|()| ChargeStatus::Voided)
+            }
             // Its buyer could still pay, and some methods then take the money.
-            ChargeStatus::Held | ChargeStatus::Waits => Err(error),
+            ChargeStatus::Waits => Err(error),
             // Its confirmation may still be in flight.
             ChargeStatus::Created if matches!(error, ProviderError::Unreachable(_)) => Err(error),
             standing => Ok(standing),

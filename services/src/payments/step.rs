@@ -35,6 +35,9 @@ use crate::versions::Versioned;
 
 /// A fence that no lock ever has. The ledger responds by requesting a void.
 const NO_FENCE: &str = "0.0";
+/// The step of a void whose charge is known to be held. The provider has rejected an earlier void if the buyer's bank was
+/// still deciding, and would repeat that rejection under the same key.
+pub(super) const VOID_HELD: &str = "void-held";
 const CHALLENGE_WITHOUT_URL: &str = "use_stripe_sdk: the 3-D Secure challenge has no URL, so the buyer cannot see it";
 
 /// Takes the payment's next step, and returns the payment after it. With `just_seen`, the caller has taken the previous
@@ -170,7 +173,7 @@ impl Work<'_> {
         if is_unknown_to_ledger(&recorded) {
             warn!(payment = %self.row.id, order = %self.row.order_id,
                 "the ledger has no payment for this charge: its money is released");
-            self.provider.void(&self.key("void"), intent_id).await?;
+            self.provider.void(&self.key(VOID_HELD), intent_id).await?;
         }
         recorded
     }
@@ -306,6 +309,11 @@ impl Work<'_> {
             ChargeStatus::Captured if at_work(Bug::KeepLateMoney) => self.record(StepReport::Voided {}).await,
             ChargeStatus::Captured | ChargeStatus::Refunded => self.return_late_money(&intent).await,
             ChargeStatus::Processing => Err(StepError::Waits),
+            ChargeStatus::Held => match self.provider.void(&self.key(VOID_HELD), intent_id).await {
+                Ok(()) => self.record(StepReport::Voided {}).await,
+                Err(ProviderError::Unreachable(why)) => Err(StepError::Unavailable(why)),
+                Err(error) => Err(StepError::Fault(format!("a void is rejected ({error}) of a charge that is Held"))),
+            },
             standing => Err(StepError::Fault(format!("a void is rejected ({code}) of a charge that is {standing:?}"))),
         }
     }

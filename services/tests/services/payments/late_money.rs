@@ -117,3 +117,30 @@ async fn money_whose_failed_refund_a_restore_has_lost_completes_no_order() {
     assert_eq!(first.order_status(&first_order).await, "cancelled");
     assert_eq!(second.order_status(&second_order).await, "cancelled");
 }
+
+#[tokio::test(start_paused = true)]
+async fn money_that_is_held_after_its_void_was_rejected_is_released() {
+    let world = World::new(usual()).await;
+    let provider = Arc::new(Scripted { repeats_void_error: true, ..Scripted::default() });
+    let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
+    let charge = created(&provider.bank, order.parse().unwrap(), payment.parse().unwrap()).await;
+    provider.bank.authorize("", &charge, "tok_visa", None).await.unwrap();
+    world.as_system(Command::ReleaseLock { order: order.parse().unwrap() }).await;
+    let body = json!({ "fence": world.payment(&payment).await["fence"], "intentId": charge });
+    let path = format!("/api/services/payments/{payment}/authorized");
+    world.signed(Service::Payments).post::<Value>(&path, &body).await.unwrap();
+    world.start(provider.clone());
+    buyer.settled(&payment, "voided").await;
+    assert_eq!(provider.bank.known(&charge).unwrap().standing, ChargeStatus::Voided);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_lost_charge_that_is_held_after_its_void_was_rejected_is_released() {
+    let world = World::new(usual()).await;
+    let provider = Arc::new(Scripted { repeats_void_error: true, ..Scripted::default() });
+    let (_, order) = world.order().await;
+    let charge = created(&provider.bank, order.parse().unwrap(), PaymentId(lost_id())).await;
+    provider.bank.authorize("", &charge, "tok_visa", None).await.unwrap();
+    restore_and_reconcile(&world, provider.clone()).await;
+    assert_eq!(provider.bank.known(&charge).unwrap().standing, ChargeStatus::Voided);
+}

@@ -1,7 +1,7 @@
 //! Providers that violate their guarantees.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
@@ -106,6 +106,9 @@ pub struct Scripted {
     pub creation: Duration,
     /// Whether every response to a capture is an error, although the capture has happened.
     pub repeats_capture_error: bool,
+    /// Whether the first void came while the buyer's bank was deciding. Its key keeps getting that rejection
+    /// (<https://docs.stripe.com/api/idempotent_requests>).
+    pub repeats_void_error: bool,
     /// Whether all refunds are listed as pending.
     pub has_pending_refunds: bool,
     /// A refund that every charge lists as its oldest.
@@ -122,6 +125,7 @@ pub struct Script {
     confirmation_keys: Mutex<Vec<String>>,
     refund: Mutex<Option<Result<Refund, ProviderError>>>,
     refund_keys: Mutex<Vec<String>>,
+    first_void_key: OnceLock<String>,
 }
 
 impl Scripted {
@@ -189,6 +193,9 @@ impl PaymentProvider for Scripted {
     }
 
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
+        if self.repeats_void_error && self.script.first_void_key.get_or_init(|| key.into()) == key {
+            return std::future::ready(Err(ProviderError::Refused("payment_intent_unexpected_state".into()))).boxed();
+        }
         self.bank.void(key, intent_id)
     }
 
