@@ -107,7 +107,7 @@ impl Core {
         state.arrears.iter().filter_map(|(id, arrears)| Some((*id, weakness(*id, arrears)?))).collect()
     }
 
-    /// Steps down if the entry at `index` has waited too long, reaches no further voter, and the others can elect.
+    /// Steps down if the entry at `index` has waited too long, reaches no further voter, and the others may be able to elect.
     /// During all of `waited` a quorum has followed this leader.
     pub(super) async fn step_down_if_stuck(&self, index: u64, waited: Duration) {
         let times = self.stalls.stepped_down().map_or(0, |(_, times)| times);
@@ -116,16 +116,19 @@ impl Core {
             return;
         }
         let Ok(view) = self.view().await else { return };
+        let unheard = &view.voters() - &view.live;
         let mut view = self.with_problems(view).await;
         // The stalls are this node's own.
         view.weaknesses.retain(|_, weakness| *weakness == Weakness::Draining);
         let (metrics, voters) = (self.metrics(), view.voters());
         let receives = |id: &NodeId| lacks(&metrics, *id, index) && self.links.pace.has_progressed(*id, wait);
         let is_stuck = metrics.state == ServerState::Leader && self.waiting() == Some(index);
+        let Some(to) = view.successor(&voters) else { return };
+        // A voter that this node does not reach may still reach the others.
+        view.live.extend(unheard);
         if !is_stuck || voters.iter().any(receives) || !view.has_quorum_without(self.node_id()) {
             return;
         }
-        let Some(to) = view.successor(&voters) else { return };
         let waited_s = waited.as_secs();
         tracing::error!(index, waited_s, to, "heartbeats pass, but no entry is committed: this node steps down");
         self.stalls.state().stepped_down = Some((TypeConfig::now(), times + 1));
