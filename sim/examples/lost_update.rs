@@ -10,8 +10,8 @@ pub mod editors {
     use std::sync::OnceLock;
 
     use holdfast_sim::clients::workload::{come_back, pause, sign_up};
+    use holdfast_sim::workload::serde_json::{Value, json};
     use holdfast_sim::workload::{BoxFuture, Client, Evidence, Request, Workload};
-    use serde_json::{Value, json};
 
     const EMAIL: &str = "editor@example.com";
     /// The mean pause between two edits of one editor, in milliseconds.

@@ -75,6 +75,8 @@ enum Role {
     /// Joins waiting lists.
     Party,
     PrivateSeller,
+    /// Follows scripts.
+    Runner,
 }
 
 /// Returns the roles of the clients from number 1 on.
@@ -103,6 +105,7 @@ fn roles(work: &Load) -> Vec<Role> {
         (Role::RuleBreaker, pressing.rule_breakers),
         (Role::Party, pressing.parties),
         (Role::PrivateSeller, pressing.private_sellers),
+        (Role::Runner, work.errands.as_ref().map_or(0, |errands| errands.runners)),
     ];
     counts.into_iter().flat_map(|(role, count)| repeat_n(role, count as usize)).collect()
 }
@@ -146,6 +149,7 @@ async fn play(role: Role, mut client: Client, schedule: Schedule, tickets: Vec<S
         Role::Racer => racers::race(client, pressing.pause_ms, email).await,
         Role::RuleBreaker => errands::break_rules(client, pressing).await,
         Role::PrivateSeller => private_sellers::sell(client, pressing.pause_ms).await,
+        Role::Runner => errands::follow(client, work.errands.expect("only errands have runners")).await,
         Role::Party => parties::compete(client, pressing.pause_ms).await,
     }
 }
@@ -156,7 +160,7 @@ async fn sign_in(role: Role, client: &mut Client, email: &str) -> bool {
         Role::Operator | Role::Door | Role::Gate | Role::Refunder | Role::Canceller | Role::PrivateSeller => {
             become_operator(client, email).await
         }
-        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker => true,
+        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker | Role::Runner => true,
         _ => workload::sign_up(client, email).await,
     }
 }

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::State;
 use holdfast_ledger::entities::{
-    BookingKind, Dispute, Holding, Journal, LostChargeStatus, OrderStatus, Payment, PaymentStatus, RefundAnswer,
-    RefundChannel, RefundHold, RefundRequest, RefundStatus, RepaymentState, Ticket,
+    BookingKind, Dispute, Holding, Journal, LostCharge, LostChargeStatus, OrderStatus, Payment, PaymentStatus,
+    RefundAnswer, RefundChannel, RefundHold, RefundRequest, RefundStatus, RepaymentState, Ticket,
 };
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::invariants::check_invariants;
@@ -75,6 +75,7 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     let unheard = peek(node, |state| unheard_mishap(state, world))?;
     let is_migrated = peek(node, |state| Ok(query::sales_are_recorded(state)))?;
     let for_people = peek(node, refunds_for_people)?;
+    let has_failed_capture = peek(node, has_failed_capture)?;
     let first_open = peek(node, first_open_payment)?;
     let (number, locks, payments) = (*number, meta.orders_live, meta.payments_open);
     drop(live);
@@ -84,6 +85,9 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     let (jobs, refunds) = (meta.shows.jobs_due, meta.shows.refunds);
     if jobs > 0 || refunds.owed + refunds.requested + refunds.pending > for_people {
         return Some(format!("n{number} has {jobs} jobs of shows, and the refunds {refunds:?}"));
+    }
+    if has_failed_capture {
+        return Some("a capture has failed, and is not retried".into());
     }
     if awaits_transfer {
         return Some("a seller waits for a requested transfer".into());
@@ -119,6 +123,11 @@ pub fn work_in_progress(world: &World) -> Option<String> {
 fn awaits_transfer(state: &State<StateStore>) -> Result<bool, StoreError> {
     let requested = query::balances(state, query::BalanceFilter::Requested, None, 1)?;
     Ok(state.payout_control()?.may_transfer() && !requested.rows.is_empty())
+}
+
+fn has_failed_capture(state: &State<StateStore>) -> Result<bool, StoreError> {
+    let troubled = all(|after| query::payments_troubled(state, after, PAGE_ROWS_MAX))?;
+    Ok(troubled.iter().any(|(_, payment)| payment.status == PaymentStatus::CaptureFailed))
 }
 
 /// Describes the oldest open payment, as the end of a sentence.
@@ -346,6 +355,7 @@ fn users(world: &World) -> Vec<UserId> {
     let accounts = calls.iter().filter(|call| call.request.opens_session());
     let mut users: Vec<UserId> =
         accounts.filter_map(|call| call.answer.as_ref()?.id.as_deref()?.parse().ok()).collect();
+    users.extend(world.clients.errand_users.lock().iter().filter_map(|id| id.parse::<UserId>().ok()));
     users.sort_unstable();
     users.dedup();
     users
@@ -358,6 +368,8 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
         unsettled.into_iter().filter(|(_, charge)| charge.status == LostChargeStatus::Open && !charge.is_in_transit());
     evidence.reported_charges = reported.map(|(intent, _)| intent).collect();
     let lost = all(|after| query::lost_charges(state, after, PAGE_ROWS_MAX))?;
+    let is_decided = |charge: &LostCharge| charge.status == LostChargeStatus::Kept || charge.account().manual_minor > 0;
+    evidence.reported_charges.extend(lost.iter().filter(|(_, it)| is_decided(it)).map(|(intent, _)| intent.clone()));
     let returned = lost.into_iter().filter(|(_, charge)| charge.status == LostChargeStatus::Refunded);
     evidence.returned_charges = returned.map(|(intent, _)| intent).collect();
     // The buyers at the box office are guests whom no client knows.

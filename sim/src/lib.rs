@@ -14,22 +14,44 @@
 //!
 //! RocksDB, TCP and the bytes of HTTP are not simulated. Tests with real processes cover them.
 
-#![cfg(madsim)]
+// The workspace's ordinary build has this package too, and leaves it empty. Any other crate needs its content.
+#[cfg(not(madsim))]
+const _: () = assert!(
+    option_env!("CARGO_PRIMARY_PACKAGE").is_some(),
+    "holdfast-sim needs `--cfg madsim`: write `build.rustflags = [\"--cfg\", \"madsim\"]` into .cargo/config.toml, and unset RUSTFLAGS"
+);
 
+#[cfg(madsim)]
 mod cast;
+#[cfg(madsim)]
 pub mod checks;
+#[cfg(madsim)]
 pub mod cli;
+#[cfg(madsim)]
 pub mod clients;
+#[cfg(madsim)]
 pub mod collect;
+#[cfg(madsim)]
 pub mod finding;
+#[cfg(madsim)]
 pub mod panics;
+#[cfg(madsim)]
 pub mod random;
+#[cfg(madsim)]
 pub mod reach;
+#[cfg(madsim)]
 pub mod report;
+#[cfg(madsim)]
 pub mod run;
+#[cfg(madsim)]
 pub mod schedule;
+#[cfg(madsim)]
 pub mod setup;
+#[cfg(madsim)]
 pub mod trace;
+#[cfg(madsim)]
 pub mod view;
+#[cfg(madsim)]
 pub mod workload;
+#[cfg(madsim)]
 pub mod world;

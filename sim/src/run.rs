@@ -16,6 +16,7 @@ use madsim::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
 use crate::cast::Cast;
+use crate::checks::errands::Scripts;
 use crate::checks::evidence::Evidence;
 use crate::checks::room_evidence::RoomEvidence;
 use crate::checks::{self, lineages, linearizability};
@@ -182,6 +183,7 @@ async fn begin(world: &World, teams: &[Team]) -> Result<Vec<JoinHandle<()>>, Str
     }
     world.env.trace.note(format_args!("clients begin"));
     world.env.observed.lock().victories = 0;
+    world.env.is_set_up.store(true, Ordering::Relaxed);
     world.clients.begun.store(true, Ordering::Relaxed);
     let mut working = Vec::new();
     for (team, first) in teams.iter().zip(firsts) {
@@ -292,6 +294,7 @@ async fn evidence(world: &World, schedule: &Schedule, has_recovered: bool) -> Ev
     let (policy, collected) = (configuration(schedule).policy, collect::collect(world).await);
     Evidence {
         rooms: RoomEvidence { clock_error_ms: schedule.clock_error_ms(), ..world.clients.rooms.lock().clone() },
+        scripts: Scripts::of(schedule),
         errands: world.clients.errands.lock().clone(),
         clock_lag_max_ms: schedule.clock_lag_max_ms().filter(|_| !world.env.observed.lock().clocks_off),
         order_tickets_max: Some(policy.tickets_per_order_max),

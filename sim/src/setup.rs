@@ -74,13 +74,16 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         storage: configuration.storage,
         links: schedule.cluster.links.clone(),
         network: Arc::new(NetworkFaults::new(schedule.seed, trace.clone())),
-        bank: Arc::new(SimProvider::new(
-            schedule.seed.wrapping_add(unlike),
-            schedule.workload.at_once_percent,
-            schedule.workload.redirected_percent,
-            trace.clone(),
-            triggers.clone(),
-        )),
+        bank: Arc::new(
+            SimProvider::new(
+                schedule.seed.wrapping_add(unlike),
+                schedule.workload.at_once_percent,
+                schedule.workload.redirected_percent,
+                trace.clone(),
+                triggers.clone(),
+            )
+            .with_troubles(schedule.workload.errands.as_ref().map_or(0, |errands| errands.trouble_percent)),
+        ),
         services: schedule.cluster.services.clone().unwrap_or(Program::ALL.into()),
         service_fault_permille: AtomicU32::new(0),
         triggers,
@@ -101,6 +104,7 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         machines,
         given_up: AtomicBool::new(false),
         founded: AtomicBool::new(false),
+        is_set_up: AtomicBool::new(false),
         payments_key: AtomicU32::new(0),
         members: Members::new((1..=schedule.nodes).filter(|number| schedule.is_founder(*number))),
         live: Mutex::default(),

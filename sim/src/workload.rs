@@ -6,6 +6,8 @@
 use std::sync::Arc;
 
 pub use futures_util::future::BoxFuture;
+// The simulator's own versions of these crates. Its `tokio` runs under virtual time.
+pub use {rand, serde_json, tokio};
 
 pub use crate::checks::evidence::Evidence;
 pub use crate::clients::client::Client;
@@ -14,7 +16,8 @@ pub use crate::clients::request::Request;
 /// The workloads of one run. They keep its state, so each run needs new ones.
 pub type Workloads = Vec<Arc<dyn Workload>>;
 
-/// Its code must take time from `tokio::time` and random numbers from [`Client::rng`], so that a run repeats.
+/// Its code must take time from this module's [`tokio`] and random numbers from [`Client::rng`], and each `select!` must
+/// be `biased`, so that a run repeats.
 pub trait Workload: Send + Sync {
     /// Returns the name under which its findings are reported.
     fn name(&self) -> &'static str;

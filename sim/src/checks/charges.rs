@@ -152,6 +152,7 @@ fn order_problem(evidence: &Evidence, order: &OrderEnd, lines: &[&Line]) -> Opti
     match (order.complete, captures) {
         (false, 0) => None,
         (false, _) => Some("is not complete, and its money was kept".into()),
+        (true, 0) if order.total_minor == 0 => None,
         (true, 0) => (!lines.iter().any(has_paid)).then(|| "is complete and was never charged".into()),
         (true, 1) if charged_minor == order.total_minor => None,
         (true, 1) => Some(format!("was locked at {} and charged {charged_minor}", order.total_minor)),

@@ -4,10 +4,36 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::evidence::Evidence;
+use crate::schedule::Schedule;
 
 /// The codes with which a node may respond 503. Any other server error is a bug.
 const UNAVAILABLE_CODES: [&str; 8] =
     ["no_leader", "outcome_unknown", "overloaded", "removed", "stopping", "version", "not_caught_up", "outbox_full"];
+
+/// Whether a run follows scripts.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Scripts {
+    #[default]
+    None,
+    /// Their steps must have the expected results.
+    Undisturbed,
+    /// A restore, the provider, a clock or the policy may change their results.
+    Disturbed,
+}
+
+impl Scripts {
+    pub fn of(schedule: &Schedule) -> Scripts {
+        let (work, disturbing) = (&schedule.workload, ["restore", "restore_archive", "clock_jump"]);
+        let Some(errands) = &work.errands else { return Scripts::None };
+        let is_disturbed = errands.trouble_percent + work.at_once_percent + work.redirected_percent > 0
+            || work.trading.is_some()
+            || work.operator_ms > 0
+            || schedule.cluster.version.is_some()
+            || schedule.cluster.knobs.change_policy()
+            || disturbing.iter().any(|kind| schedule.has_fault(kind));
+        if is_disturbed { Scripts::Disturbed } else { Scripts::Undisturbed }
+    }
+}
 
 /// One attempt of a request, and its response.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,6 +47,8 @@ pub struct Exchange {
     pub status: u16,
     pub code: Option<String>,
     pub replayed: bool,
+    /// What its script expects instead.
+    pub surprise: Option<String>,
 }
 
 impl fmt::Display for Exchange {
@@ -56,13 +84,19 @@ pub(super) fn rules(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
+/// Checks that each step of a script has its expected result, whatever crashes and retries it meets.
+pub(super) fn scripts(evidence: &Evidence) -> Vec<String> {
+    let exchanges = evidence.errands.iter().filter(|_| evidence.scripts == Scripts::Undisturbed);
+    exchanges.filter_map(|exchange| Some(format!("{exchange}, and {}", exchange.surprise.as_ref()?))).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn exchange(request: &str, status: u16, code: Option<&str>) -> Exchange {
         let (request, key, code) = (request.into(), Some("ann 1".into()), code.map(str::to_string));
-        Exchange { request, key, is_forbidden: false, status, code, replayed: false }
+        Exchange { request, key, is_forbidden: false, status, code, replayed: false, surprise: None }
     }
 
     fn run(exchanges: Vec<Exchange>) -> Evidence {
@@ -80,6 +114,13 @@ mod tests {
     fn a_forbidden_request_must_not_succeed() {
         let forbidden = |status| rules(&run(vec![Exchange { is_forbidden: true, ..exchange("PUT /a", status, None) }]));
         assert_eq!([forbidden(403).len(), forbidden(503).len(), forbidden(200).len()], [0, 0, 1]);
+    }
+
+    #[test]
+    fn a_surprise_is_a_finding_unless_the_run_is_disturbed() {
+        let errands = vec![Exchange { surprise: Some("must succeed".into()), ..exchange("PUT /a", 409, None) }];
+        let findings = |kind| scripts(&Evidence { scripts: kind, ..run(errands.clone()) }).len();
+        assert_eq!([Scripts::Undisturbed, Scripts::Disturbed].map(findings), [1, 0]);
     }
 
     #[test]

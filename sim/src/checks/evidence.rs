@@ -7,7 +7,7 @@ use holdfast_events::broker::Message;
 use holdfast_ledger::entities::{ChargeAccount, Journal};
 use serde_json::Value;
 
-use super::errands::Exchange;
+use super::errands::{Exchange, Scripts};
 use super::inside::evidence::InsideEvidence;
 use super::lineages::{self, EndedLineage, lineage_of_event};
 use super::linearizability::Survey;
@@ -80,7 +80,7 @@ pub struct Evidence {
     pub orders: BTreeMap<String, OrderEnd>,
     /// The provider's charges, by intent.
     pub charges: BTreeMap<String, Line>,
-    /// The intents that the ledger reports to operators, because a restore has lost their orders.
+    /// The intents that the ledger has reported to operators, because a restore has lost their orders.
     pub reported_charges: BTreeSet<String>,
     /// The charges that the ledger has refunded as late or lost money.
     pub returned_charges: BTreeSet<String>,
@@ -94,6 +94,7 @@ pub struct Evidence {
     pub venue: VenueEvidence,
     pub inside: InsideEvidence,
     pub errands: Vec<Exchange>,
+    pub scripts: Scripts,
     /// The codes that the ledger called valid during the run.
     pub probes: Vec<Probe>,
     /// The events of the run, and the results of programs that follow them.

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use holdfast_events::wire::types::DisputeStatus;
-use holdfast_ledger::entities::{Journal, MovementKind};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{Journal, LostChargeStatus, MovementKind};
 use holdfast_services::payments::provider::Refund;
 
 use super::evidence::{ChargeEnd, Evidence};
@@ -77,14 +78,27 @@ pub fn journals(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that operators are shown the difference between the claims and the money that the payer has really got.
+/// Checks that operators are shown the difference between the claims and the money that the payer has really got. An
+/// overpayment leaves their list when they settle it.
 pub fn debts(evidence: &Evidence) -> Vec<String> {
-    let wrong = |(intent, end, theirs): (_, &ChargeEnd, Standing)| {
+    let decisions = evidence.inside.log.iter().flat_map(|entry| &entry.decisions);
+    let written_off: Vec<String> = decisions
+        .filter_map(|(submitted, outcome)| match submitted.command {
+            _ if outcome.settled.is_err() => None,
+            Command::SettleOverpayment { order, .. } => Some(order.to_string()),
+            Command::SettleLostCharge { ref intent_id, status: LostChargeStatus::Kept } => Some(intent_id.clone()),
+            _ => None,
+        })
+        .collect();
+    let wrong = |(intent, end, theirs): (&String, &ChargeEnd, Standing)| {
         let claimed_minor = (end.account.captured_minor - end.account.kept_minor) as i64;
         let got_minor = (end.account.captured_minor + end.account.manual_minor) as i64 - theirs.values().sum::<i64>();
         let due = [claimed_minor - got_minor, got_minor - claimed_minor].map(|minor| minor.max(0) as u64);
         let listed = [end.listed_owed_minor, end.listed_overpaid_minor];
-        (listed != due).then(|| format!("{intent} is listed with {listed:?} as owed and overpaid, and has {due:?}"))
+        let is_settled = written_off.contains(&evidence.charges[intent].order) || written_off.contains(intent);
+        let is_written_off = is_settled && listed[1] < due[1];
+        (listed[0] != due[0] || listed[1] != due[1] && !is_written_off)
+            .then(|| format!("{intent} is listed with {listed:?} as owed and overpaid, and has {due:?}"))
     };
     settled(evidence).filter_map(wrong).collect()
 }

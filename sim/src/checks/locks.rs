@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::Evidence;
+use super::inside::replaced_orders;
 use super::lineages::index_of;
 use super::trading::Model;
 use crate::clients::history::{Call, CallResult};
@@ -65,7 +66,7 @@ impl<'a> Locks<'a> {
     }
 }
 
-/// Returns the orders whose locks may end before their promised end. Their buyer cancelled them or was banned, an
+/// Returns the orders whose locks may end before their promised end. Their buyer cancelled or replaced them or was banned, an
 /// operator released them, the provider declined, a seat or a show moved while they were being paid, or one of their
 /// tickets went off sale.
 fn may_end_early(evidence: &Evidence) -> BTreeSet<&str> {
@@ -79,6 +80,7 @@ fn may_end_early(evidence: &Evidence) -> BTreeSet<&str> {
     let of_banned = evidence.orders.iter().filter(|(_, end)| banned.contains(end.user.as_str()));
     ended
         .chain(Model::of(evidence).withdrawn_orders(evidence))
+        .chain(replaced_orders(evidence))
         .chain(of_banned.map(|(order, _)| order.as_str()))
         .collect()
 }

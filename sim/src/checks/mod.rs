@@ -20,6 +20,7 @@ pub mod linearizability;
 mod listings;
 mod locks;
 pub mod payout_evidence;
+mod payouts;
 mod policy;
 mod room;
 pub mod room_evidence;
@@ -33,6 +34,7 @@ mod venue;
 
 use std::collections::BTreeMap;
 
+use errands::Scripts;
 use evidence::{End, Evidence};
 
 use crate::clients::request::Request;
@@ -49,18 +51,25 @@ pub struct Check {
     pub world: Option<WorldKind>,
     /// Returns whether a run gives it something to judge.
     pub applies: fn(&Evidence) -> bool,
+    /// Whether it has a model of every request that changes its subject. It then leaves out the runs with scripts.
+    pub has_model: bool,
 }
 
 type CheckFn = fn(&Evidence) -> Vec<String>;
 
 const fn safety(name: &'static str, judge: CheckFn, world: Option<WorldKind>, applies: fn(&Evidence) -> bool) -> Check {
-    Check { name, class: Class::Safety, judge, world, applies }
+    Check { name, class: Class::Safety, judge, world, applies, has_model: false }
 }
 
 const fn liveness(check: Check) -> Check {
     Check { class: Class::Liveness, ..check }
 }
 
+const fn modelled(check: Check) -> Check {
+    Check { has_model: true, ..check }
+}
+
+const FEATURE: Option<WorldKind> = Some(WorldKind::Feature);
 const CLUSTER: Option<WorldKind> = Some(WorldKind::Cluster);
 const MONEY: Option<WorldKind> = Some(WorldKind::Money);
 const SHOP: Option<WorldKind> = Some(WorldKind::Shop);
@@ -77,7 +86,9 @@ pub const CHECKS: &[Check] = &[
     safety("sold once", sales::sold_once, MONEY, |it| it.has("order:completed")),
     safety("charges", charges::charges, MONEY, |it| !it.charges.is_empty()),
     safety("authorisations", inside::authorizations, MONEY, |it| it.has("order:reinstated")),
-    safety("at most once", sales::at_most_once, CLUSTER, |it| it.answered().any(|(_, answer)| answer.replayed)),
+    modelled(safety("at most once", sales::at_most_once, CLUSTER, |it| {
+        it.answered().any(|(_, answer)| answer.replayed)
+    })),
     safety("leases", locks::leases, CLUSTER, |it| it.has("expiration:complete")),
     safety("lock limits", policy::lock_limits, CLUSTER, |it| it.has_code("too_many_locks")),
     safety("restrictions", policy::restrictions, SHOP, |it| it.has("place-best")),
@@ -89,13 +100,13 @@ pub const CHECKS: &[Check] = &[
         it.events.at_rest && it.has("order:created")
     })),
     safety("releases", sales::releases, SHOP, |it| it.has("release-lock")),
-    safety("admissions", trading::codes::admissions, SHOP, |it| it.has("admit-ticket") || it.has("scan")),
-    safety("refund requests", after_sale::refund_requests, SHOP, |it| it.has("ask-refund")),
+    modelled(safety("admissions", trading::codes::admissions, SHOP, |it| it.has("admit-ticket") || it.has("scan"))),
+    modelled(safety("refund requests", after_sale::refund_requests, SHOP, |it| it.has("ask-refund"))),
     safety("offers", locks::offers, CLUSTER, |it| it.answered().any(|(_, answer)| answer.offered_until_ms.is_some())),
     safety("events", events::events, CLUSTER, |it| !it.events.rows.is_empty()),
     safety("stream", events::stream, CLUSTER, |it| !it.events.stream.is_empty()),
     safety("listeners", events::listeners, CLUSTER, |it| !it.events.heard.is_empty()),
-    safety("mails", events::mails, SHOP, |it| !it.events.mails.is_empty()),
+    modelled(safety("mails", events::mails, SHOP, |it| !it.events.mails.is_empty())),
     safety("mirror", events::mirror, SHOP, |it| !it.events.copy.is_empty()),
     safety("bans", events::bans, SHOP, |it| it.has("user:banned")),
     safety("ledger time", time::ledger_time, CLUSTER, |it| it.has("order:created")),
@@ -105,27 +116,27 @@ pub const CHECKS: &[Check] = &[
     safety("migration", listings::migration, SHOP, |it| !it.shows.listings.is_empty()),
     safety("seats", listings::seats, SHOP, |it| it.has_code("seat_taken")),
     safety("seen seats", listings::seen_seats, SHOP, |it| it.has_code("ticket_changed")),
-    safety("capacity", shows::capacity, SHOP, |it| it.has("set-capacity")),
-    safety("stock", shows::stock, SHOP, |it| it.has("read-show")),
+    modelled(safety("capacity", shows::capacity, SHOP, |it| it.has("set-capacity"))),
+    modelled(safety("stock", shows::stock, SHOP, |it| it.has("read-show"))),
     safety("best available", shows::best_available, SHOP, |it| it.has("add-seats") && it.has("place-best")),
     safety("buyer limit", shows::buyer_limit, SHOP, |it| it.has_code("buyer_limit")),
     safety("guests", shows::guests, SHOP, |it| it.calls.iter().any(|call| call.request == Request::ClaimGuest)),
-    safety("codes", trading::codes::codes, MONEY, |it| it.has("transfer:accepted")),
-    safety("refunds", trading::refunds::refunds, MONEY, |it| it.has("refund:requested")),
-    safety("balances", trading::balances::balances, MONEY, |it| it.has("refund:updated")),
+    modelled(safety("codes", trading::codes::codes, MONEY, |it| it.has("transfer:accepted"))),
+    modelled(safety("refunds", trading::refunds::refunds, MONEY, |it| it.has("refund:requested"))),
+    modelled(safety("balances", trading::balances::balances, MONEY, |it| it.has("refund:updated"))),
     safety("movements", journal::movements, MONEY, has_journals_at_rest),
     safety("journals", journal::journals, MONEY, |it| it.journals.values().any(|states| states.len() > 1)),
     safety("debts", journal::debts, MONEY, |it| has_journals_at_rest(it) && it.has("refund:recorded")),
-    safety("transfers", |it| it.payouts.overpaid(), MONEY, |it| !it.payouts.transfers.is_empty()),
-    safety("deliveries", |it| it.payouts.unsent(), MONEY, |it| !it.payouts.deliveries.is_empty()),
+    modelled(safety("transfers", payouts::transfers, MONEY, |it| !it.payouts.transfers.is_empty())),
+    modelled(safety("deliveries", |it| it.payouts.unsent(), MONEY, |it| !it.payouts.deliveries.is_empty())),
     safety("resales", trading::refunds::resales, MONEY, |it| it.has("resale:sold")),
-    safety("cancellations", trading::cancellations::cancellations, MONEY, |it| it.has("show:cancelled")),
-    safety("prices", venue::prices, SHOP, |it| it.has("place-parts")),
-    safety("box office", venue::box_office, SHOP, |it| it.has("issue")),
-    safety("holds", venue::holds, SHOP, |it| it.has("confirm-hold")),
-    safety("payouts", venue::payouts, SHOP, |it| it.has("issue") && it.has("refund-show-order")),
+    modelled(safety("cancellations", trading::cancellations::cancellations, MONEY, |it| it.has("show:cancelled"))),
+    modelled(safety("prices", venue::prices, SHOP, |it| it.has("place-parts"))),
+    modelled(safety("box office", venue::box_office, SHOP, |it| it.has("issue"))),
+    modelled(safety("holds", venue::holds, SHOP, |it| it.has("confirm-hold"))),
+    modelled(safety("payouts", venue::payouts, SHOP, |it| it.has("issue") && it.has("refund-show-order"))),
     safety("receipts", venue::receipts, SHOP, |it| !it.venue.receipts.is_empty()),
-    safety("staff", venue::staff, SHOP, |it| it.has("remove-staff")),
+    modelled(safety("staff", venue::staff, SHOP, |it| it.has("remove-staff"))),
     safety("passes", room::passes, SHOP, |it| it.rooms.passes().next().is_some()),
     safety("frontier", room::frontier, SHOP, |it| !it.rooms.statuses.is_empty()),
     safety("ranks", room::ranks, SHOP, |it| !it.rooms.tokens.is_empty()),
@@ -137,6 +148,8 @@ pub const CHECKS: &[Check] = &[
     safety("keys", inside::keys, CLUSTER, |it| it.answered().any(|(_, answer)| answer.replayed)),
     safety("lines", inside::lines, CLUSTER, |it| it.has("line:offered")),
     safety("waiting lists", inside::waiting_lists, SHOP, |it| it.has("join-waiting-list")),
+    safety("replacements", inside::replacements, FEATURE, inside::has_rejected_replacement),
+    safety("scripts", errands::scripts, FEATURE, |it| it.scripts == Scripts::Undisturbed),
     safety("server errors", errands::server_errors, SHOP, |it| !it.errands.is_empty()),
     safety("rules", errands::rules, SHOP, |it| it.errands.iter().any(|exchange| exchange.is_forbidden)),
 ];
@@ -145,9 +158,13 @@ fn has_journals_at_rest(evidence: &Evidence) -> bool {
     evidence.events.at_rest && evidence.books.values().any(|end| end.journal.is_some())
 }
 
+fn checks_of(evidence: &Evidence) -> impl Iterator<Item = &'static Check> {
+    CHECKS.iter().filter(|check| !check.has_model || evidence.scripts == Scripts::None)
+}
+
 /// Returns the checks that have something to judge.
 pub fn judged(evidence: &Evidence) -> impl Iterator<Item = &'static str> {
-    CHECKS.iter().filter(|check| (check.applies)(evidence)).map(|check| check.name)
+    checks_of(evidence).filter(|check| (check.applies)(evidence)).map(|check| check.name)
 }
 
 /// Returns the checks that the seeds of a world must give something to judge.
@@ -161,7 +178,7 @@ pub fn judge(evidence: &Evidence) -> Vec<Finding> {
     let findings = |&Check { name, class, judge, .. }: &Check| {
         judge(evidence).into_iter().map(move |text| Finding { class, check: Some(name), text })
     };
-    CHECKS.iter().flat_map(findings).collect()
+    checks_of(evidence).flat_map(findings).collect()
 }
 
 /// Checks that full scans find no violation: of every machine's last state, and of some states during the run, in which

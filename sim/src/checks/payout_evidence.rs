@@ -22,6 +22,8 @@ pub struct PayoutEvidence {
     pub limits_minor: BTreeMap<PayoutId, u64>,
     /// The recorded transfers, by the numbers of their events. A restore removes the later ones.
     pub recorded: BTreeMap<u64, (UserId, u64)>,
+    /// The amount that the ledger has booked for each request.
+    pub booked_minor: BTreeMap<PayoutId, u64>,
     /// The orders with tickets that their sellers send.
     pub deliveries: BTreeSet<OrderId>,
     /// The unsent tickets whose money was due at some time.
@@ -51,6 +53,7 @@ impl PayoutEvidence {
             }
             More::News(News::PaidOut { payout, amount_minor, .. }) if self.limits_minor.contains_key(&payout) => {
                 self.recorded.insert(event.seq, (seller, amount_minor));
+                self.booked_minor.insert(payout, amount_minor);
             }
             More::News(News::DeliveryAwaited(order)) => {
                 self.deliveries.insert(order);
@@ -83,8 +86,8 @@ impl PayoutEvidence {
         let check = |NewTransfer { payout, seller, amount_minor, .. }: &NewTransfer| {
             let (sum, limit) = (received.entry(*seller).or_default(), self.limits_minor.get(payout));
             *sum += amount_minor;
-            (Some(&*sum) > limit)
-                .then(|| format!("seller {seller} has {sum} after payout {payout}, which allows {limit:?}"))
+            let limit = limit.copied().unwrap_or_default();
+            (*sum > limit).then(|| format!("seller {seller} has {sum} after payout {payout}, which allows {limit}"))
         };
         self.transfers.iter().filter_map(check).collect()
     }

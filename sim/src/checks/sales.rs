@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::errands::Scripts;
 use super::evidence::Evidence;
 use super::lineages;
 use super::trading::Model;
@@ -22,11 +23,12 @@ pub fn purchases(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();
     for (call, response) in evidence.answered() {
         let (Request::Pay { order, .. }, 201) = (&call.request, response.status) else { continue };
-        // A lineage that a restore has ended may have asked the provider to release the money. The order is then
-        // rightly cancelled.
+        // A lineage that a restore has ended may have asked the provider to release the money, or the authorisation
+        // may have ended. The order is then rightly cancelled.
         let mut charges = evidence.charges.values().filter(|line| line.order == *order);
         let has_lapsed = charges.any(|line| {
-            line.standing == ChargeStatus::Voided && lineages::is_before(&evidence.ended_lineages, line.asked_ns)
+            let is_of_lost_lineage = lineages::is_before(&evidence.ended_lineages, line.asked_ns);
+            line.has_expired || line.standing == ChargeStatus::Voided && is_of_lost_lineage
         });
         if has_lapsed {
             continue;
@@ -70,9 +72,11 @@ pub fn sold_once(evidence: &Evidence) -> Vec<String> {
             wrong.push(format!("ticket {ticket} is in complete order {}, but is sold to {sold_to:?}", orders[0]));
         }
     }
-    for (ticket, end) in
-        evidence.tickets.iter().filter(|(id, end)| end.sold_to.is_some() && !buyers.contains_key(id.as_str()))
-    {
+    // The model takes a withdrawn refund for one that has returned its ticket. Only scripts withdraw one.
+    let is_complete = |order: &String| evidence.orders.get(order).is_some_and(|end| end.complete);
+    let is_excused = |order: &String| evidence.scripts != Scripts::None && is_complete(order);
+    let sold = evidence.tickets.iter().filter(|(_, end)| end.sold_to.as_ref().is_some_and(|order| !is_excused(order)));
+    for (ticket, end) in sold.filter(|(id, _)| !buyers.contains_key(id.as_str())) {
         wrong.push(format!("ticket {ticket} is sold to {:?}, which is not complete", end.sold_to));
     }
     wrong

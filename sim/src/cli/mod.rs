@@ -98,7 +98,7 @@ enum Command {
         #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
         cpu_max: Option<u64>,
         /// The first seed.
-        #[arg(long, default_value_t = 0)]
+        #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u64).range(..u64::MAX))]
         from: u64,
         #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=256))]
         jobs: u32,
@@ -311,7 +311,11 @@ pub fn main(workloads: fn() -> Workloads) -> ExitCode {
 
 /// Runs a schedule with the workloads of this program.
 fn run(schedule: &Schedule, keeps_lines: bool) -> Report {
-    run_with(schedule, WORKLOADS.get().map(|make| make()).unwrap_or_default(), keeps_lines)
+    run_with(schedule, workloads(), keeps_lines)
+}
+
+fn workloads() -> Workloads {
+    WORKLOADS.get().map(|make| make()).unwrap_or_default()
 }
 
 fn print_json(schedule: &Schedule, report: &Report) {

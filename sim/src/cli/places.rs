@@ -19,9 +19,10 @@ pub fn scenarios() -> PathBuf {
     installed_scenarios().unwrap_or_else(|| in_checkout("scenarios"))
 }
 
-/// Returns the default log of swarms.
+/// Returns the default log of swarms. A program with its own workloads keeps it in the current directory.
 pub fn swarm_log() -> PathBuf {
-    in_checkout("swarms.txt")
+    const NAME: &str = "swarms.txt";
+    if super::workloads().is_empty() { in_checkout(NAME) } else { NAME.into() }
 }
 
 /// Returns the path of a file in the checkout, or without one in the current directory.

@@ -42,13 +42,11 @@ impl Shrinker {
             class => run(&candidate, false).class == class,
         };
         if keeps {
-            eprintln!(
-                "{:>4} runs: {} faults, {} ms, {} buyers",
-                self.runs,
-                candidate.faults.len(),
-                candidate.duration_ms,
-                candidate.workload.buyers
-            );
+            let size = |it: &Schedule| (it.faults.len(), it.duration_ms, it.workload.buyers);
+            let (faults, duration_ms, buyers) = size(&candidate);
+            if size(&candidate) != size(&self.best) {
+                eprintln!("{:>4} runs: {faults} faults, {duration_ms} ms, {buyers} buyers", self.runs);
+            }
             self.best = candidate;
         }
         keeps

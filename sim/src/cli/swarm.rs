@@ -112,6 +112,9 @@ pub fn swarm(plan: &Plan, mut log: Option<SwarmLog>) -> Result<Class, String> {
     drop(progress);
     log.as_mut().map(SwarmLog::write).transpose().map_err(|error| format!("the log of swarms: {error}"))?;
     trouble.map_or(Ok(()), Err)?;
+    if tally.runs < plan.seeds.end - plan.seeds.start && tally.cpu_time() < plan.cpu_max {
+        eprintln!("interrupted after {} seeds", tally.runs);
+    }
     // A given size or schedule may leave checks without work on purpose.
     let is_open = plan.has_plain_seeds() && (plan.size.nodes, plan.size.duration_ms) == (0, 0);
     let idle = if is_open { tally.idle_checks() } else { Vec::new() };
@@ -205,8 +208,12 @@ impl Tally {
 /// Returns a finding without its numbers, so that similar ones are grouped.
 fn kind(finding: &Finding) -> String {
     let finding = finding.to_string();
-    let mut words: Vec<&str> =
-        finding.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit())).collect();
+    let is_plain = |word: &&str| !word.contains(|c: char| c.is_ascii_digit());
+    let plain = |word: &str| match word.starts_with('/') {
+        true => Some(word.split('/').filter(is_plain).collect::<Vec<_>>().join("/")),
+        false => is_plain(&word).then(|| word.to_string()),
+    };
+    let mut words: Vec<String> = finding.split_whitespace().filter_map(plain).collect();
     words.truncate(16);
     words.join(" ")
 }

@@ -38,7 +38,7 @@ const KEYLESS_WAIT: Duration = Duration::from_secs(8);
 /// Time limit of the reader.
 const READ_TIMEOUT: Duration = Duration::from_millis(700);
 /// How long a client retries before it continues without a response.
-const RETRY_MAX: Duration = Duration::from_secs(20);
+pub(super) const RETRY_MAX: Duration = Duration::from_secs(20);
 /// The percentage of responses with a bank's page after which the buyer stops waiting for that payment.
 const LEAVING_PERCENT: u32 = 10;
 
@@ -62,6 +62,8 @@ pub struct Clients {
     pub rooms: Mutex<RoomEvidence>,
     /// The responses to errands.
     pub errands: Mutex<Vec<Exchange>>,
+    /// The accounts that errands have created.
+    pub errand_users: Mutex<Vec<String>>,
     pub keyless_percent: Option<u32>,
     /// Whether the clients have begun their work, and whether they have to finish it.
     pub begun: AtomicBool,
@@ -99,6 +101,8 @@ pub struct Client {
     pub guest_email: Option<String>,
     /// Whether its new tickets are ones that their seller sends.
     pub sends_tickets: bool,
+    /// Whether its next order replaces its unpaid ones.
+    pub replaces: bool,
     /// The id of its account.
     pub user: Option<String>,
     /// The payment at whose bank it has just stopped waiting.
@@ -123,6 +127,7 @@ impl Client {
             calls: 0,
             guest_email: None,
             sends_tickets: false,
+            replaces: false,
             user: None,
             left_payment: None,
         }
@@ -207,6 +212,9 @@ impl Client {
         if self.sends_tickets && matches!(request, Request::CreateTicket { .. }) {
             wire.body["delivery"] = "seller".into();
         }
+        if std::mem::take(&mut self.replaces) {
+            wire.body["replace"] = true.into();
+        }
         let wait = if is_payment { PAYMENT_WAIT } else { ATTEMPT_WAIT };
         let sent = request.clone();
         self.calls += 1;
@@ -277,7 +285,12 @@ impl Client {
 
     /// Sends a request to one node, once. The history does not record it.
     pub(super) async fn exchange(&mut self, call: &HttpCall) -> Option<HttpResponse> {
-        self.attempt(call, PAYMENT_WAIT).await
+        let wait = match (call.method.as_str(), call.path.as_str()) {
+            ("GET", _) => READ_TIMEOUT,
+            (_, "/api/payments") => PAYMENT_WAIT,
+            _ => ATTEMPT_WAIT,
+        };
+        self.attempt(call, wait).await
     }
 
     /// Proposes a command at one node, once. Returns the ledger's decision.

@@ -8,6 +8,9 @@ use super::wire::{Wire, price};
 /// The price of every ticket of a private seller, in minor units.
 pub(super) const PRICE_MINOR: u64 = 2_000;
 
+/// The operator's share of each sale.
+pub const FEE_PERCENT: u64 = 10;
+
 /// A request about deliveries and payouts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -33,7 +36,8 @@ impl PrivateSale {
     pub(super) fn wire(&self) -> Wire {
         let (method, path, body, keyed) = match self {
             PrivateSale::EnablePayouts => {
-                let policy = json!({"enabled": true, "feePercent": "10", "delayDays": 0, "paused": false});
+                let policy =
+                    json!({"enabled": true, "feePercent": FEE_PERCENT.to_string(), "delayDays": 0, "paused": false});
                 ("PUT", "operator/payout-policy".into(), policy, false)
             }
             PrivateSale::OpenAccount => ("POST", "sales/payout-account".into(), json!({"country": "DE"}), false),

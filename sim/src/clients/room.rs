@@ -116,12 +116,18 @@ pub(super) async fn enter(buyer: &mut Client, show: &str) -> Option<()> {
             Entrance::Waiting | Entrance::Unknown => pause(buyer, POLL_MS).await,
         }
         if buyer.is_closing() && elapsed() > *healed_at.get_or_insert_with(elapsed) + WAIT_AFTER_HEALING {
-            if !is_crossing_lost_counts(buyer, show).await {
+            if !is_paused(buyer, show).await && !is_crossing_lost_counts(buyer, show).await {
                 buyer.shared().rooms.lock().abandoned.push((buyer.number(), show.into()));
             }
             return None;
         }
     }
+}
+
+/// Returns whether the room rightly calls nobody, because its organiser has left no ticket on sale.
+async fn is_paused(buyer: &mut Client, show: &str) -> bool {
+    let stock = buyer.call(Request::ReadShow { show: show.into() }).await.map(|(response, _)| response.stock);
+    stock.is_some_and(|stock| !stock.is_empty() && stock.iter().all(|(_, it)| it.free + it.locked + it.sold == 0))
 }
 
 /// Returns whether the frontier of a restored room still moves. It may take minutes to cross the ranks whose counts the

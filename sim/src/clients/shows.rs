@@ -177,6 +177,8 @@ async fn order(buyer: &mut Client, work: &Load, known_seats: &mut Vec<String>) -
         Some(ticket) => Request::PlaceOrder { ticket, price_minor: SHOW_PRICE_MINOR },
         None => Request::PlaceBest { show, category, quantity: buyer.rng().random_range(1..=PARTY_MAX) },
     };
+    let replace_percent = work.shows.as_ref().map_or(0, |shows| shows.replace_percent);
+    buyer.replaces = replace_percent > 0 && buyer.rng().random_ratio(replace_percent, 100);
     let (response, body) = buyer.call(request).await?;
     if let (CREATED, Some(order)) = (response.status, response.id) {
         known_seats.extend(body["tickets"].as_array().into_iter().flatten().filter(|_| is_seated).filter_map(id_of));

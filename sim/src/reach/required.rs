@@ -33,7 +33,26 @@ const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket 
     UnwatchTicket UploadScans VerifyEmail WatchTicket";
 
 /// The other steps that seeds need not reach, by their reason. The manual has the same table.
-pub const EXCEPTIONS: &[(&str, &str)] = &[];
+pub const EXCEPTIONS: &[(&str, &str)] = &[
+    (
+        "Only a cluster of an older version gets it",
+        "AskRefund EditTicket MoveShow PutCategory RecordAuthorized RecordDispute RecordExternalRefund RecordLostRefund \
+         RecordOutsideRefunds RecordProviderRefunds RecordRefundFailed RecordRefundPending RecordRefundResult \
+         RecordRefunded ReportLostCharge RequestRefund ReviseShow ReviseTaggedTicket ReviseTicket \
+         /lost-charges/refunded /lost-charges/report /payments/dispute /payments/late-money /payments/lost-refund \
+         /payments/outside-refunds /payments/provider-refunds /payments/refund-failed /payments/refund-pending \
+         /payments/refund-result /payments/refunded /payments/refunded-outside",
+    ),
+    (
+        "It needs a restore between two steps of one payment or sale, which few seeds hit",
+        "RecordChargeInTransit ResumeSale SettleLostCharge /lost-charges/in-transit",
+    ),
+    ("It needs an emailed link, which no client opens", "ClaimGuest CollectGuestOrders"),
+    (
+        "Seeds have no webhooks, alerts, test emails or limits on emails",
+        "/orders/withhold-email /problems /test-emails /webhooks /webhooks/disable",
+    ),
+];
 
 /// Returns the names of an enum's variants. Serde's error for an unknown variant lists them.
 fn variants<'a, T: Deserialize<'a>>() -> Vec<String> {

@@ -7,7 +7,7 @@ use holdfast_ledger::version::Versions;
 use holdfast_raft::failpoint::Point;
 
 use super::{
-    BoxOffice, CALLERS_MAX, COPIES, DURATION_MS_MAX, FAULTS_MAX, FOUNDING_VERSION_MIN, FaultKind, Invalid,
+    BoxOffice, CALLERS_MAX, COPIES, DURATION_MS_MAX, Errands, FAULTS_MAX, FOUNDING_VERSION_MIN, FaultKind, Invalid,
     LOSING_NODES_MIN, NODES_MAX, Pressing, Program, STEPS, Schedule, ScheduledFault, Scope, Shows, Target, Trading,
 };
 
@@ -46,7 +46,10 @@ impl Schedule {
         let percents = work.cancelled_percent.saturating_add(work.abandoned_percent);
         expect(percents <= 100, "workload: cancelled_percent and abandoned_percent: together at most 100".into());
         let has_payments = self.cluster.services.as_ref().is_none_or(|all| all.contains(&Program::Payments));
-        expect(has_payments || !work.pays(), "cluster.services: payments, unless no buyer pays".into());
+        expect(
+            has_payments || !work.pays() && work.errands.is_none(),
+            "cluster.services: payments, unless no buyer pays and there are no errands".into(),
+        );
         expect(work.bulk <= work.tickets, "workload.bulk: at most as many as tickets".into());
         expect(work.waiting_percent <= 100, "workload.waiting_percent: at most 100".into());
         expect(work.together_percent <= 100, "workload.together_percent: at most 100".into());
@@ -91,6 +94,7 @@ impl Schedule {
         wrong.extend(work.trading.iter().flat_map(Trading::problems));
         wrong.extend(work.box_office.iter().flat_map(BoxOffice::problems));
         wrong.extend(work.pressing.iter().flat_map(Pressing::problems));
+        wrong.extend(work.errands.iter().flat_map(Errands::problems));
         let mut ids = BTreeSet::new();
         for fault in &self.faults {
             self.check_fault(fault, &mut wrong);
@@ -118,7 +122,7 @@ impl Schedule {
     }
 
     /// Describes why the run does not have what the fault strikes.
-    fn scope_problem(&self, what: &FaultKind) -> Option<String> {
+    pub(super) fn scope_problem(&self, what: &FaultKind) -> Option<String> {
         let unknown = |numbers: &[u32]| {
             let number = numbers.iter().find(|number| !(1..=self.nodes).contains(number))?;
             Some(format!("there is no node {number}, only 1 to {}", self.nodes))

@@ -5,6 +5,7 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use rand::seq::IndexedRandom;
 
+use super::from_seed::WorldKind;
 use super::{COPIES, Corruption, FaultKind, Part, Program, Target};
 use crate::random::magnitude;
 
@@ -12,11 +13,21 @@ use crate::random::magnitude;
 pub struct Family {
     pub name: &'static str,
     pub kinds: &'static [&'static str],
-    /// The percentages of the seeds that have this family: of `cluster`, of `money`, and of `shop`.
-    pub(super) percent: [u32; 3],
+    /// The percentages of the seeds that have this family: of `cluster`, of `money` and `feature`, and of `shop`.
+    percent: [u32; 3],
     /// The shortest duration of a fault, in milliseconds. 0 if it happens at once.
     pub(super) least_ms: u64,
     pub(super) draw: fn(&mut Dice) -> FaultKind,
+}
+
+impl Family {
+    pub(super) fn percent_in(&self, world: WorldKind) -> u32 {
+        match world {
+            WorldKind::Cluster => self.percent[0],
+            WorldKind::Money | WorldKind::Feature => self.percent[1],
+            WorldKind::Shop => self.percent[2],
+        }
+    }
 }
 
 const fn family(

@@ -28,6 +28,8 @@ pub struct Configuration {
 
 struct Knob {
     name: &'static str,
+    /// The settings that it belongs to.
+    owner: &'static str,
     /// The values that seeds draw, and that a file may have.
     values: RangeInclusive<u64>,
     set: fn(&mut Configuration, u64),
@@ -37,6 +39,7 @@ macro_rules! knobs {
     ($($($owner:ident).+: $name:ident in $values:expr,)+) => {
         const KNOBS: &[Knob] = &[$(Knob {
             name: stringify!($name),
+            owner: stringify!($($owner).+),
             values: $values,
             set: |configuration, value| configuration.$($owner).+.$name = value as _,
         }),+];
@@ -75,6 +78,10 @@ knobs! {
     policy: audit_rows_max in 1..=16,
 }
 
+fn policy_knobs() -> impl Iterator<Item = &'static str> {
+    KNOBS.iter().filter(|knob| knob.owner == "policy").map(|knob| knob.name)
+}
+
 impl Knobs {
     /// Sets each knob with this probability.
     pub(super) fn draw(rng: &mut SmallRng, probability: f64) -> Knobs {
@@ -82,6 +89,16 @@ impl Knobs {
             rng.random_bool(probability).then(|| (knob.name.to_string(), magnitude(rng, knob.values.clone())))
         };
         Knobs(KNOBS.iter().filter_map(draw).collect())
+    }
+
+    /// Returns whether a rule of the ledger is changed.
+    pub fn change_policy(&self) -> bool {
+        policy_knobs().any(|name| self.0.contains_key(name))
+    }
+
+    /// Removes the changes of the ledger's rules.
+    pub(super) fn keep_policy(&mut self) {
+        policy_knobs().for_each(|name| _ = self.0.remove(name));
     }
 
     pub fn is_empty(&self) -> bool {
@@ -97,7 +114,10 @@ impl Knobs {
     /// Describes unknown names, and values that are out of their range.
     pub(super) fn problems(&self) -> Vec<String> {
         let problem = |(name, value): (&String, &u64)| match KNOBS.iter().find(|knob| knob.name == name) {
-            None => Some(format!("cluster.knobs: there is no `{name}`")),
+            None => {
+                let known: Vec<&str> = KNOBS.iter().map(|knob| knob.name).collect();
+                Some(format!("cluster.knobs: there is no `{name}`, only {}", known.join(", ")))
+            }
             Some(Knob { values, .. }) if !values.contains(value) => {
                 Some(format!("cluster.knobs.{name}: {} to {}", values.start(), values.end()))
             }

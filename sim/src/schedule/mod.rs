@@ -8,6 +8,7 @@
 
 mod box_office;
 mod check;
+mod errands;
 pub mod families;
 mod fault;
 pub mod from_seed;
@@ -28,6 +29,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 pub use box_office::BoxOffice;
+pub use errands::Errands;
 pub use fault::{COPIES, Corruption, FaultKind, Part, Program, STEPS, ScheduledFault, Scope, Target};
 pub use knobs::{Configuration, Knobs};
 pub use pressing::Pressing;
@@ -175,6 +177,9 @@ pub struct Load {
     /// Clients that work without pauses, and break the rules.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pressing: Option<Pressing>,
+    /// Clients that follow scripts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub errands: Option<Errands>,
 }
 
 impl Load {

@@ -86,6 +86,8 @@ traps! {
     StampWithoutAgreement in "wrong-clock-after-an-outage" by "leases",
     ForgetMoneyInTransit in "restore-while-banks-decide" by "charges",
     RefundUnderOwnKey in "payments-key-changes-during-refunds" by "refunds",
+    LeadBeforeApplying in "preferred-voter-applies-slowly" by "observer",
+    LeadWithoutTime in "preferred-voter-has-no-time" by "observer",
 }
 
 /// Returns the scenario that reveals a bug, if it has one.

@@ -4,7 +4,7 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use serde::{Deserialize, Serialize};
 
-use crate::random::magnitude;
+use crate::random::{magnitude, sometimes};
 
 /// The sale of organised shows, and of loose tickets with seats. Fans and guests pay, cancel and abandon their orders
 /// as the other buyers do.
@@ -24,6 +24,8 @@ pub struct Shows {
     pub listings: u32,
     /// The mean pause of their seller between two edits, in milliseconds.
     pub edit_ms: u64,
+    /// Percentage of the orders that replace their buyer's unpaid ones, as those of the shows' pages do.
+    pub replace_percent: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub room: Option<Room>,
 }
@@ -41,7 +43,17 @@ pub struct Room {
 
 impl Default for Shows {
     fn default() -> Shows {
-        Shows { fans: 0, guests: 0, rows: 0, standing: 1, limit: 8, listings: 0, edit_ms: 500, room: None }
+        Shows {
+            fans: 0,
+            guests: 0,
+            rows: 0,
+            standing: 1,
+            limit: 8,
+            listings: 0,
+            edit_ms: 500,
+            replace_percent: 0,
+            room: None,
+        }
     }
 }
 
@@ -55,6 +67,7 @@ impl Shows {
             limit: rng.random_range(2..10),
             listings: if rng.random_bool(0.7) { rng.random_range(3..10) } else { 0 },
             edit_ms: rng.random_range(150..800),
+            replace_percent: sometimes(rng, 0.5, 30..=100),
             room: rng.random_bool(0.3).then(|| Room {
                 opens_after_ms: rng.random_range(0..3_000),
                 visitors: rng.random_range(0..3),
@@ -80,6 +93,7 @@ impl Shows {
             ("limit", self.limit.into(), 1..=100),
             ("listings", self.listings.into(), 0..=1_000),
             ("edit_ms", self.edit_ms, 1..=3_600_000),
+            ("replace_percent", self.replace_percent.into(), 0..=100),
         ];
         super::check::out_of_range("shows", ranges.into_iter().chain(room))
     }

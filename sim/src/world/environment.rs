@@ -146,6 +146,8 @@ pub struct Environment {
     pub given_up: AtomicBool,
     /// Whether a cluster exists. An empty machine then joins it.
     pub founded: AtomicBool,
+    /// Whether the workloads are set up. The services start then.
+    pub is_set_up: AtomicBool,
     /// How often the payments service has got a new key.
     pub payments_key: AtomicU32,
     /// The machines that exist now.

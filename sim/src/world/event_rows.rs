@@ -20,7 +20,12 @@ pub(super) fn row(event: Event, clusters: &BTreeMap<u16, String>) -> Row {
             (user.to_string(), if price_version == event.version { "price" } else { "" })
         }
         EventBody::Order { user, reason, .. } => {
-            (user.to_string(), if reason == Some(CancelReason::Expired) { "expired" } else { "" })
+            let detail = match reason {
+                Some(CancelReason::Expired) => "expired",
+                Some(CancelReason::Buyer) => "buyer",
+                _ => "",
+            };
+            (user.to_string(), detail)
         }
         EventBody::Payment { user, status, .. } => {
             (user.to_string(), if status == PaymentStatus::Refunded { "refunded" } else { "" })

@@ -281,7 +281,7 @@ impl World {
         handle
     }
 
-    /// Creates the machines of the services, which begin at once.
+    /// Creates the machines of the services.
     pub fn add_services(&mut self) {
         for (program, copy) in services::all() {
             let number = service_number(program, copy);

@@ -18,6 +18,7 @@ use holdfast_services::client::Signed;
 use holdfast_services::key::ServiceKey;
 use holdfast_services::notifications::{Notifications, RetrySettings, SentLog, Settings};
 use holdfast_services::payments::account::AccountWatch;
+use holdfast_services::payments::captures::FailedCaptures;
 use holdfast_services::payments::follow::{DURABLE as PAYMENTS, EventHandler};
 use holdfast_services::payments::{self, Saga};
 use parking_lot::Mutex;
@@ -26,6 +27,7 @@ use rand::rngs::SmallRng;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
+use super::POLL_INTERVAL;
 use super::environment::{Environment, key_seed};
 use super::service_client::ServiceClient;
 use crate::checks::evidence::{CopiedTicket, HeardEvent};
@@ -40,6 +42,8 @@ const RETRY_MAX: Duration = Duration::from_secs(2);
 /// The age from which the payments service looks for a payment by itself, in milliseconds of ledger time. Events report
 /// the younger ones.
 const SWEEP_AGE_MS: u64 = 500;
+/// The interval at which the payments service looks for a restore, and for lost charges.
+const RECOVERY_INTERVAL: Duration = Duration::from_millis(500);
 const ACCOUNT_INTERVAL: Duration = Duration::from_secs(8);
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(400);
 const INBOX_ENTITIES_MAX: usize = 10_000;
@@ -92,6 +96,10 @@ pub async fn run(env: Arc<Environment>, program: Program, copy: u32) {
     if !env.services.contains(&program) {
         return;
     }
+    // A call before the cluster has formed would wait for its timeout, which is much of a short run.
+    while !env.is_set_up.load(Ordering::Relaxed) {
+        sleep(POLL_INTERVAL).await;
+    }
     env.trace.note(format_args!("{} {copy} starts", program.name()));
     match program {
         Program::Payments => carry_payments(env, copy).await,
@@ -127,12 +135,14 @@ async fn carry_payments(env: Arc<Environment>, copy: u32) {
     };
     let saga_settings = payments::Settings {
         sweep_age_ms: SWEEP_AGE_MS,
+        recovery_interval: RECOVERY_INTERVAL,
         account_interval: ACCOUNT_INTERVAL,
         heartbeat_interval: HEARTBEAT_INTERVAL,
         pauses,
         ..payments::Settings::default()
     };
     let saga = Saga::new(api.clone(), env.bank.clone(), saga_settings);
+    let captures = FailedCaptures { api: api.clone(), provider: env.bank.clone(), saga: saga.clone() };
     let account = AccountWatch { api, provider: env.bank.clone(), saga: saga.clone(), has_webhooks: false };
     let (account, watching) = account.start();
     let webhooks = async {
@@ -151,7 +161,14 @@ async fn carry_payments(env: Arc<Environment>, copy: u32) {
     let settings = settings(PAYMENTS, Some(wire::filter("payment")));
     let consumer = Consumer::new(env.broker.broker(), settings, inbox, follow);
     let (_never, stop) = watch::channel(false);
-    futures_util::future::join4(consumer.run(stop), saga.run(std::future::pending()), watching, webhooks).await;
+    futures_util::future::join5(
+        consumer.run(stop),
+        saga.run(std::future::pending()),
+        watching,
+        webhooks,
+        captures.run(),
+    )
+    .await;
 }
 
 async fn notify(env: Arc<Environment>, copy: u32) {

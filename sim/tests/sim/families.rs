@@ -40,6 +40,7 @@ scenarios! {
     overload_on_slow_disks_and_after,
     partition_during_a_membership_change,
     payments_key_changes_during_refunds,
+    preferred_voter_applies_slowly,
     refunds_are_retried_while_payments_die,
     restore_while_banks_decide,
     seats_are_edited_while_locked,

@@ -9,6 +9,7 @@ mod example;
 mod families;
 mod long;
 mod manual;
+mod outside;
 mod planted;
 mod reliability;
 mod scenarios;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 
+use holdfast_sim::reach::EXCEPTIONS;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::families::FAMILIES;
 use holdfast_sim::schedule::{FaultKind, Schedule, ScheduledFault};
@@ -26,7 +27,7 @@ const OTHERS: [&str; 12] = [
     "undo",
 ];
 
-fn document(name: &str) -> String {
+pub fn document(name: &str) -> String {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/internals").join(name);
     fs::read_to_string(path).unwrap_or_else(|error| panic!("docs/internals/{name}: {error}"))
 }
@@ -39,7 +40,7 @@ fn section(heading: &str) -> String {
 }
 
 /// Returns the code blocks in one language.
-fn blocks<'a>(text: &'a str, language: &'a str) -> impl Iterator<Item = &'a str> {
+pub fn blocks<'a>(text: &'a str, language: &'a str) -> impl Iterator<Item = &'a str> {
     text.split("```").skip(1).step_by(2).filter_map(move |block| block.strip_prefix(language)?.strip_prefix('\n'))
 }
 
@@ -65,6 +66,15 @@ fn the_manual_shows_every_fault() {
     }
     let drawn = FAMILIES.iter().flat_map(|family| family.kinds).copied();
     assert_eq!(shown, drawn.chain(OTHERS).collect::<BTreeSet<_>>());
+}
+
+#[test]
+fn the_manual_shows_every_step_that_seeds_need_not_reach() {
+    let section = section("## What seeds reach");
+    for (reason, names) in EXCEPTIONS {
+        let row = section.lines().find(|line| line.contains(reason)).unwrap_or_else(|| panic!("no row says: {reason}"));
+        assert_eq!(row.split('`').skip(1).step_by(2).collect::<Vec<_>>().join(" "), *names);
+    }
 }
 
 #[test]

@@ -36,6 +36,7 @@ const TELL: &[(&str, &[&str])] = &[
     ("nodes-move-one-after-the-other", &["10.0.0.1:7001", "10.0.0.2:7001"]),
     ("calls-of-the-payments-service-come-late", &[": Late", ": Repeated", "Trade(RefundTicket"]),
     ("leader-dies-while-syncs-are-slow", &["writes go on under faults"]),
+    ("leader-loses-large-frames-and-a-link", &["writes go on under faults"]),
     ("leader-loses-large-frames", &["writes go on under faults"]),
     ("follower-catches-up-on-a-slow-link", &["has caught up in"]),
     ("membership-change-is-undone", &["at before_membership_apply", "operator requests Undo: Some(Ok(()))"]),

@@ -179,7 +179,8 @@ pub fn mirror(evidence: &Evidence) -> Vec<String> {
             Some(ticket) if copied.version > ticket.version => {
                 wrong.push(format!("ticket {id} is at version {}, its copy at {}", ticket.version, copied.version));
             }
-            Some(ticket) if seen.at_rest && copied.version < ticket.version => {
+            // The broker may have lost all of a ticket's later events, after the ledger has deleted them.
+            Some(ticket) if seen.at_rest && copied.version < ticket.version && news.contains(id.as_str()) => {
                 wrong.push(format!(
                     "ticket {id} is at version {}, its copy stays at {}",
                     ticket.version, copied.version

@@ -5,6 +5,7 @@ mod authorizations;
 pub mod evidence;
 mod keys;
 mod queues;
+mod replacements;
 #[cfg(test)]
 mod tests;
 
@@ -14,6 +15,7 @@ pub(super) use authorizations::authorizations;
 use evidence::{Committed, DiskClaim, ProposalStep, ReadIndex, Reliance};
 pub(super) use keys::keys;
 pub(super) use queues::{lines, waiting_lists, waiting_sizes};
+pub(super) use replacements::{has_rejected_replacement, replaced_orders, replacements};
 
 use super::evidence::Evidence;
 

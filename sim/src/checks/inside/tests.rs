@@ -1,4 +1,5 @@
 use holdfast_ledger::command::{Actor, Command, IdempotencyKey, Submitted};
+use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::entities::{Fence, PlaceStatus, SignedIn};
 use holdfast_ledger::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, TicketId, UserId};
 use holdfast_ledger::outcome::{Outcome, Refusal, Reply, Settled};
@@ -87,6 +88,7 @@ fn a_logged_proposal_is_not_reported_as_not_done() {
         let step = |letter| match letter {
             'p' => ProposalStep::Proposed { hash: 1, kind: "Tick".into(), is_keyed },
             'n' => ProposalStep::NotDone { hash: 1 },
+            'r' => ProposalStep::Refused { hash: 1 },
             _ => ProposalStep::Logged { hash: 1 },
         };
         proposals(&run(InsideEvidence { proposals: steps.chars().map(step).collect(), ..InsideEvidence::default() }))
@@ -94,6 +96,7 @@ fn a_logged_proposal_is_not_reported_as_not_done() {
     };
     assert_eq!([wrong(false, "pnpl"), wrong(false, "plpn"), wrong(true, "pll")], [0, 0, 0]);
     assert_eq!([wrong(false, "pln"), wrong(false, "pnl"), wrong(false, "pll"), wrong(true, "plnp")], [1, 1, 1, 1]);
+    assert_eq!([wrong(true, "plr"), wrong(true, "plrpll"), wrong(true, "pllr"), wrong(true, "plrl")], [0, 0, 1, 1]);
 }
 
 #[test]
@@ -120,12 +123,32 @@ fn a_key_decides_one_request_once() {
     assert_eq!(wrong(keyed(2, 8, Err(Refusal::IdempotencyKeyReused), 2)), 0);
     assert_eq!(wrong(Committed { time_ms: 86_400_000, ..keyed(2, 7, Ok(Reply::Done), 2) }), 0, "the key has expired");
     assert_eq!(wrong(keyed(2, 7, Ok(Reply::Done), 2)), 1, "done twice");
+    assert_eq!(
+        wrong(Committed { time_ms: 86_399_999, ..keyed(2, 7, Ok(Reply::Done), 2) }),
+        1,
+        "forgotten within a day"
+    );
     assert_eq!(wrong(keyed(2, 8, Ok(Reply::Done), 1)), 1, "replayed to another request");
     assert_eq!(wrong(keyed(2, 7, Ok(Reply::Unchanged), 1)), 1, "another outcome");
     assert_eq!(wrong(keyed(2, 7, Err(Refusal::IdempotencyKeyReused), 2)), 1, "a retry is rejected");
     let mut restored = after_success(Committed { lineage: 1, ..keyed(2, 7, Ok(Reply::Done), 2) });
     restored.ended_lineages = vec![EndedLineage { lineage: 0, index: 0, event_seq: 0, until_ns: 1 }];
     assert!(keys(&restored).is_empty(), "a restore has undone the first");
+}
+
+#[test]
+fn only_an_order_that_is_placed_replaces_another() {
+    let findings = |settled| {
+        let items = OrderItems::Seats(Vec::new().into());
+        let command = OrderRequest { items, code: None, replaces: true, has_standard_prices: false }.into_command();
+        let mut evidence = of_log(vec![entry(5, 1, command, settled)]);
+        let subject =
+            Subject::Order { tickets: Vec::new(), prices_minor: Vec::new(), stage: Stage::Released, refunded_minor: 0 };
+        let user = UserId(id(1)).to_string();
+        evidence.events.rows.push(Row { index: 5, user, detail: "buyer".into(), subject, ..Row::default() });
+        replacements(&evidence).len()
+    };
+    assert_eq!([Ok(Reply::Done), Err(Refusal::SoldOut { largest: 0 })].map(findings), [0, 1]);
 }
 
 #[test]

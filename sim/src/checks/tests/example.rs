@@ -55,6 +55,7 @@ pub fn line(order: &str, standing: ChargeStatus) -> Line {
         standing,
         takes_at_once: false,
         is_redirected: false,
+        has_expired: false,
         captures: u32::from(standing == ChargeStatus::Captured),
         created_ns: 42,
         asked_ns: 45,

@@ -3,13 +3,21 @@
 //! | step | meaning |
 //! |---|---|
 //! | `ann POST /shows {…} -> show=/id` | Ann sends this request, and `$show` is the `id` of its response from then on. |
-//! | `ann !POST /shows {…}` | The request must be rejected in every state. |
+//! | `ann GET /orders/$order => /total=50` | The response must have this value, or any for `*`. |
+//! | `ann !POST /shows {…}` | The request must be rejected. |
+//! | `ann ~POST /shows {…}` | It may be rejected. Any other step must succeed, unless its time has run out. |
+//! | `ann ?GET /orders => /status="complete"` | It is repeated until the response has this value. Of a list, the step takes any row that has it. |
 //! | `ann @POST /shows {…}` | It is sent under the idempotency key that all such steps of the errand share. |
+//! | `ann ^POST /shows {…}` | It is sent with the meaning of release 0.3. |
+//! | `use show` | The steps of `sim/errands/setups.txt` below the comment `# show`. |
 //!
-//! Each run of an errand has new accounts, and `$ann` is Ann's id. `operator` has an operator's role, and `nobody` has no
-//! account. `$nothing` is an id that nothing has. A step is left out if one of its variables has no value.
+//! Each run of an errand has new accounts, and `$ann` is Ann's id. `operator` has an operator's role, `guest` is a guest, and
+//! `nobody` has no account. `$n` is unique to the run, and `$nothing` is an id that nothing has.
 
 use std::collections::BTreeMap;
+
+const SETUPS: &str = include_str!("../../../errands/setups.txt");
+const MARKS: [char; 5] = ['!', '~', '?', '@', '^'];
 
 /// The steps of one errand.
 pub(super) type Errand = Vec<Step>;
@@ -18,30 +26,62 @@ pub(super) type Errand = Vec<Step>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Step {
     pub actor: &'static str,
+    marks: &'static str,
     pub method: &'static str,
     pub path: &'static str,
     pub body: &'static str,
-    pub is_forbidden: bool,
-    pub shares_key: bool,
+    /// The JSON pointers into the response, each with its expected value.
+    pub expected: Vec<(&'static str, &'static str)>,
     /// The variables that the response sets, each with the JSON pointer to its value.
     pub results: Vec<(&'static str, &'static str)>,
 }
 
+impl Step {
+    pub fn is_forbidden(&self) -> bool {
+        self.marks.contains('!')
+    }
+
+    pub fn is_optional(&self) -> bool {
+        self.marks.contains('~')
+    }
+
+    pub fn waits(&self) -> bool {
+        self.marks.contains('?')
+    }
+
+    pub fn shares_key(&self) -> bool {
+        self.marks.contains('@')
+    }
+
+    pub fn has_old_meaning(&self) -> bool {
+        self.marks.contains('^')
+    }
+}
+
 /// Reads a script. Lines that begin with `#` are comments.
 pub(super) fn parse(script: &'static str) -> Vec<Errand> {
-    let steps = |errand: &'static str| errand.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
-    script.split("\n\n").map(|errand| steps(errand).map(step).collect()).collect()
+    script.split("\n\n").map(steps).filter(|errand| !errand.is_empty()).collect()
+}
+
+fn steps(errand: &'static str) -> Errand {
+    let setup = |name: &str| {
+        let mut setups = SETUPS.split("\n\n");
+        steps(setups.find(|it| it.starts_with(&format!("# {name}\n"))).expect("a script uses a setup that exists"))
+    };
+    let lines = errand.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
+    lines.flat_map(|line| line.strip_prefix("use ").map_or_else(|| vec![step(line)], setup)).collect()
 }
 
 fn step(line: &'static str) -> Step {
-    let first_word = |text: &'static str| text.split_once(' ').unwrap_or((text, ""));
-    let (line, results) = line.split_once(" -> ").unwrap_or((line, ""));
-    let (actor, rest) = first_word(line);
-    let (marked, rest) = first_word(rest);
-    let (method, (path, body)) = (marked.trim_start_matches(['!', '@']), first_word(rest));
-    let results =
-        results.split_whitespace().map(|result| result.split_once('=').expect("a result is NAME=POINTER")).collect();
-    Step { actor, method, path, body, is_forbidden: marked.contains('!'), shares_key: marked.contains('@'), results }
+    let split = |text: &'static str, at| text.split_once(at).unwrap_or((text, ""));
+    let pairs = |text: &'static str| text.split_whitespace().map(|pair| split(pair, "=")).collect();
+    let (line, results) = split(line, " -> ");
+    let (line, expected) = split(line, " => ");
+    let (actor, rest) = split(line, " ");
+    let (marked, rest) = split(rest, " ");
+    let (path, body) = split(rest, " ");
+    let (marks, method) = marked.split_at(marked.len() - marked.trim_start_matches(MARKS).len());
+    Step { actor, marks, method, path, body, expected: pairs(expected), results: pairs(results) }
 }
 
 /// Replaces the variables of a template. Returns `None` if one has no value.
@@ -62,12 +102,26 @@ mod tests {
 
     #[test]
     fn a_script_has_errands_of_steps() {
-        let errands = parse("# A comment.\nann !PUT /a {\"b\": 1} -> x=/id y=/0/id\n\nbob @GET /c\n");
-        let (body, results) = ("{\"b\": 1}", vec![("x", "/id"), ("y", "/0/id")]);
-        let first =
-            Step { actor: "ann", method: "PUT", path: "/a", body, is_forbidden: true, shares_key: false, results };
+        let errands =
+            parse("# A comment.\n\nann !PUT /a {\"b\": 1} => /b=1 -> x=/id y=/0/id\n\nuse show\nbob @GET /c\n");
+        let (expected, results) = (vec![("/b", "1")], vec![("x", "/id"), ("y", "/0/id")]);
+        let first = Step { actor: "ann", marks: "!", method: "PUT", path: "/a", body: "{\"b\": 1}", expected, results };
         assert_eq!(errands[0], [first]);
-        assert!(errands[1][0].shares_key);
+        assert!(errands[1].len() > 1 && errands[1].last().unwrap().shares_key());
+    }
+
+    /// A step with an unknown variable would end its errand silently.
+    #[test]
+    fn every_variable_of_the_scripts_is_set_before_it_is_used() {
+        for errand in crate::clients::errands::SCRIPTS.into_iter().flat_map(|(_, script)| parse(script)) {
+            let mut variables = BTreeMap::from([("n", String::new()), ("nothing", String::new())]);
+            for step in errand {
+                variables.insert(step.actor, String::new());
+                let mut texts = [step.path, step.body].into_iter().chain(step.expected.iter().map(|(_, value)| *value));
+                assert!(texts.all(|text| fill(text, &variables).is_some()), "{step:?}");
+                variables.extend(step.results.iter().map(|(name, _)| (*name, String::new())));
+            }
+        }
     }
 
     #[test]

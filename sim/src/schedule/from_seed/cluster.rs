@@ -12,6 +12,8 @@ const FASTEST_US: u64 = 10;
 const SLOWEST_US: u64 = 100_000;
 /// The bound of the time that all links or disks have in common. If all are slow, a run does little work.
 const COMMON_US_MAX: u64 = 20_000;
+/// The longest time of a message and of a sync on a fast cluster.
+const FAST_US: u64 = 2_000;
 /// What the knobs must let through the slowest link. With less, a follower cannot catch up with the clients.
 const ENTRIES_PER_S_MIN: f64 = 30.0;
 
@@ -26,8 +28,8 @@ pub(super) fn draw(seed: u64, nodes: u32, world: WorldKind) -> Cluster {
         log_entries_kept: magnitude(rng, 0..=kept_max),
         // Leaders hand over even if their clocks differ by as much as agreeing clocks may.
         clock_offset_ms: magnitude(rng, 0..=900),
-        // Longer than any outage of the broker, and than the age of any copy that it gets back.
-        outbox_retention_ms: sometimes(rng, 0.3, 15_000..=40_000),
+        // The short ones end during an outage of the broker, and before it gets an old copy back.
+        outbox_retention_ms: sometimes(rng, 0.4, 200..=20_000),
         sweep_rows: sometimes(rng, 0.6, 1..=10),
         archive_ms: 0,
         version: None,
@@ -43,6 +45,10 @@ pub(super) fn draw(seed: u64, nodes: u32, world: WorldKind) -> Cluster {
         let longest_us = rng.random_range(COMMON_US_MAX..=SLOWEST_US);
         cluster.sync_us = (longest_us / 2, longest_us);
     }
+    if world == WorldKind::Feature {
+        // A short run gets to its conflict only on a fast cluster.
+        make_fast(&mut cluster);
+    }
     // The manual demands a heartbeat above the round trip.
     let heartbeat_ms = (3 * cluster.message_max()).as_millis() as u64;
     cluster.heartbeat_ms = (heartbeat_ms > HEARTBEAT_MS).then_some(heartbeat_ms);
@@ -53,6 +59,15 @@ pub(super) fn draw(seed: u64, nodes: u32, world: WorldKind) -> Cluster {
         cluster.knobs.0.remove("appends_in_flight_max");
     }
     cluster
+}
+
+/// Lets every message and every sync take at most two milliseconds.
+pub(super) fn make_fast(cluster: &mut Cluster) {
+    let fast = |(least, most): (u64, u64)| (least.min(FAST_US / 2), most.min(FAST_US));
+    (cluster.latency_us, cluster.sync_us) = (fast(cluster.latency_us), fast(cluster.sync_us));
+    cluster.heartbeat_ms = None;
+    cluster.links.clear();
+    cluster.disks.clear();
 }
 
 /// Draws the shortest and the longest time of something.

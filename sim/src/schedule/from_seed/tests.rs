@@ -24,7 +24,7 @@ fn every_seed_expands_to_one_valid_schedule() {
 #[test]
 fn a_seed_expands_to_the_longest_run() {
     let size = Size { world: None, nodes: 3, duration_ms: DURATION_MS_MAX };
-    assert!((0..3).any(|seed| from_seed(seed, size).faults.len() > 10_000), "there are faults all day");
+    assert!((0..6).any(|seed| from_seed(seed, size).faults.len() > 10_000), "there are faults all day");
 }
 
 #[test]
@@ -36,12 +36,13 @@ fn the_clock_of_a_lone_node_never_jumps() {
 #[test]
 fn each_feature_is_on_in_some_seeds_and_off_in_others() {
     type Has = fn(&Schedule) -> bool;
-    let features: [(&str, Has); 12] = [
+    let features: [(&str, Has); 13] = [
         ("shows", |it| it.workload.shows.is_some()),
         ("room", |it| it.workload.shows.as_ref().is_some_and(|shows| shows.room.is_some())),
         ("trading", |it| it.workload.trading.is_some()),
         ("mishaps", |it| it.workload.trading.as_ref().is_some_and(|trading| trading.mishap_ms > 0)),
         ("box office", |it| it.workload.box_office.is_some()),
+        ("errands", |it| it.workload.errands.is_some()),
         ("after sale", |it| it.workload.after_sale_ms > 0),
         ("migration", |it| it.cluster.version == Some(FOUNDING_VERSION_MIN)),
         ("growth", |it| it.founders == 1),
@@ -71,5 +72,7 @@ fn all_kinds_of_faults_occur() {
     let kinds: BTreeSet<&str> =
         schedules(1_000).iter().flat_map(|it| &it.faults).map(|fault| fault.what.name()).collect();
     let of_families = FAMILIES.iter().flat_map(|family| family.kinds).copied();
-    assert_eq!(kinds, of_families.chain(["aimed", "arrive", "depart", "new_payments_key", "raise"]).collect());
+    let others =
+        ["aimed", "arrive", "depart", "new_payments_key", "raise", "slow_catch_up", "slow_failover", "start_twice"];
+    assert_eq!(kinds, of_families.chain(others).collect());
 }

@@ -14,6 +14,23 @@ pub(super) fn draw(seed: u64, world: WorldKind) -> Load {
         WorldKind::Cluster => locks(rng, work),
         WorldKind::Money => crowded(seed, money(rng, work)),
         WorldKind::Shop => shop(seed, work),
+        WorldKind::Feature => idle(work),
+    }
+}
+
+/// Returns one slow buyer of plain tickets. The seed's features add their own clients.
+fn idle(work: Load) -> Load {
+    Load {
+        buyers: 1,
+        tickets: 1,
+        bulk: 1,
+        think_ms: 2_000,
+        price_change_ms: 2_000,
+        lock_ttl_ms: work.lock_ttl_ms.min(2_000),
+        operator_ms: 0,
+        reading_ms: 0,
+        keyless_percent: Some(0),
+        ..work
     }
 }
 
@@ -48,7 +65,12 @@ fn money(rng: &mut SmallRng, work: Load) -> Load {
         mishap_ms: sometimes(rng, if has_payouts { 0.5 } else { 1.0 }, 80..=600),
         ..Trading::draw(rng)
     };
-    let shows = Shows { fans: 2, standing: rng.random_range(1..=6), ..Shows::default() };
+    let shows = Shows {
+        fans: 2,
+        standing: rng.random_range(1..=6),
+        replace_percent: sometimes(rng, 0.5, 30..=100),
+        ..Shows::default()
+    };
     Load {
         buyers: rng.random_range(2..=3),
         tickets,
@@ -135,5 +157,6 @@ fn plain_tickets(rng: &mut SmallRng) -> Load {
         trading: None,
         box_office: None,
         pressing: None,
+        errands: None,
     }
 }

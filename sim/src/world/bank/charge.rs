@@ -42,6 +42,8 @@ pub struct Line {
     pub takes_at_once: bool,
     /// Whether it [waits for its buyer](super::buyers) once it is confirmed.
     pub is_redirected: bool,
+    /// Whether its authorisation has ended before the capture.
+    pub has_expired: bool,
     /// The number of captures. More than one is an error of the caller.
     pub captures: u32,
     /// The times of the requests for its first and its last step, since the run began.
@@ -95,6 +97,7 @@ impl Line {
             standing: ChargeStatus::Created,
             takes_at_once: false,
             is_redirected: false,
+            has_expired: false,
             captures: 0,
             created_ns: asked_ns,
             asked_ns,

@@ -11,6 +11,7 @@ mod mishaps;
 #[cfg(test)]
 mod tests;
 mod transfers;
+mod troubles;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -74,6 +75,7 @@ pub struct SimProvider {
     slow_one_in: u32,
     at_once_percent: u32,
     redirected_percent: u32,
+    trouble_percent: u32,
     accounts: Arc<Mutex<Accounts>>,
     requests: Mutex<Reach>,
 }
@@ -122,11 +124,17 @@ impl SimProvider {
             triggers,
             at_once_percent,
             redirected_percent,
+            trouble_percent: 0,
             lost_answers_percent: LOST_RESPONSES_PERCENT[mood.random_range(0..LOST_RESPONSES_PERCENT.len())],
             slow_one_in: SLOW_ONE_IN[mood.random_range(0..SLOW_ONE_IN.len())],
             accounts: Arc::new(Mutex::new(accounts)),
             requests: Mutex::default(),
         }
+    }
+
+    /// Lets this share of the payments and refunds have [troubles].
+    pub fn with_troubles(self, trouble_percent: u32) -> SimProvider {
+        SimProvider { trouble_percent, ..self }
     }
 
     fn accounts(&self) -> MutexGuard<'_, Accounts> {
@@ -310,6 +318,12 @@ impl PaymentProvider for SimProvider {
 
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         self.count("create_intent");
+        // This trouble delays all others of its payment, so it is rarer.
+        if self.has_trouble() && self.has_trouble() {
+            let rejected =
+                |reached: Result<(), _>| reached.and(Err(ProviderError::Fault(troubles::KEY_EXPIRED.into())));
+            return self.take_time_up_to(STEP_MS_MAX).map(rejected).boxed();
+        }
         let (charge, percent) = (charge.clone(), self.at_once_percent);
         let redirected_percent = self.redirected_percent;
         self.step(key, PLAIN_STEP, move |Accounts { lines, rng, .. }, asked_ns| {
@@ -344,6 +358,9 @@ impl PaymentProvider for SimProvider {
 
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
         self.count("capture");
+        if self.has_trouble() {
+            return self.reject_capture(key, intent_id);
+        }
         self.advance((key, Duration::ZERO), intent_id, &[ChargeStatus::Authorized], ChargeStatus::Captured)
     }
 
@@ -376,7 +393,13 @@ impl PaymentProvider for SimProvider {
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
         self.count("refund_part");
         let (intent, tag, amount_minor) = (intent_id.to_string(), Some(refund.tag.clone()), refund.amount_minor);
-        let step = self.step(key, (Duration::ZERO, REFUND_KEY_TTL), move |accounts, asked_ns| {
+        let is_unfunded = self.has_trouble();
+        // A slow instance may still hold a rejected request, but never for the day that a real key lasts.
+        let key_ttl = if is_unfunded { Duration::MAX } else { REFUND_KEY_TTL };
+        let step = self.step(key, (Duration::ZERO, key_ttl), move |accounts, asked_ns| {
+            if is_unfunded {
+                return Err(troubles::BALANCE_TOO_LOW.into());
+            }
             let state = mishaps::first_state(accounts.mishaps.as_mut());
             let line = accounts.lines.get_mut(&intent).ok_or(MISSING)?;
             let paid = SimRefund { tag, amount_minor, at_ns: now_ns(), state };

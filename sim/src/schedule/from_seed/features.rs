@@ -1,0 +1,286 @@
+//! Short seeds for one or two features. Each starts near its conflict: a room that is opening, a show that is nearly
+//! full, a seller with money due.
+
+use rand::RngExt;
+use rand::rngs::SmallRng;
+use rand::seq::IndexedRandom;
+
+use super::faults::{self, QUIET_MS};
+use super::{WorldKind, push};
+use crate::random::{sometimes, stream};
+use crate::schedule::{
+    BoxOffice, Errands, FOUNDING_VERSION_MIN, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target,
+    Trading,
+};
+
+/// Changes the workload, and adds the faults without which the conflict is rare.
+type Prepare = fn(&mut SmallRng, &mut Schedule);
+
+/// The features in their turns. Those of one group can share a run.
+const FEATURES: &[(Group, Prepare)] = &[
+    (Group::Rooms, room),
+    (Group::Scripted, errands),
+    (Group::Typed, full_show),
+    (Group::Desk, failing_refunds),
+    (Group::Typed, trading),
+    (Group::Scripted, errands),
+    (Group::Typed, holds),
+    (Group::Typed, payouts),
+    (Group::Desk, lost_charges),
+    (Group::Typed, edited_seats),
+    (Group::Scripted, errands),
+    (Group::Typed, limited_prices),
+    (Group::Rooms, room),
+    (Group::Typed, cancellation),
+    (Group::Desk, failing_refunds),
+    (Group::Scripted, errands),
+    (Group::Typed, operators),
+    (Group::Desk, lost_charges),
+    (Group::Typed, waiting_lists),
+    (Group::Migration, migration),
+    (Group::Typed, payouts),
+    (Group::Typed, refunds),
+    (Group::Desk, lost_charges),
+    (Group::Typed, full_show),
+];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Group {
+    Typed,
+    /// It needs three nodes.
+    Rooms,
+    /// It needs an old version, which lacks the other features.
+    Migration,
+    /// The models of the typed clients do not know what errands do.
+    Scripted,
+    /// An operator works through the lists of problems.
+    Desk,
+}
+
+fn first(seed: u64) -> (Group, Prepare) {
+    FEATURES[(seed % FEATURES.len() as u64) as usize]
+}
+
+/// Returns the size of the cluster, which is `drawn` unless the feature needs another.
+pub(super) fn nodes(seed: u64, drawn: u32) -> u32 {
+    if first(seed).0 == Group::Rooms && stream(seed, "size of a room's cluster").random_ratio(2, 3) { 3 } else { drawn }
+}
+
+pub(super) fn add(schedule: &mut Schedule) {
+    let rng = &mut stream(schedule.seed, "features");
+    let (group, prepare) = first(schedule.seed);
+    let services = schedule.cluster.services.get_or_insert_default();
+    services
+        .extend(rng.random_ratio(if group == Group::Scripted { 2 } else { 1 }, 5).then_some(Program::Notifications));
+    let others: Vec<Prepare> = FEATURES.iter().filter(|it| it.0 == Group::Typed).map(|it| it.1).collect();
+    if group == Group::Typed && rng.random_ratio(1, 4) {
+        others.choose(rng).expect("there are some")(rng, schedule);
+    }
+    prepare(rng, schedule);
+    let own = std::mem::take(&mut schedule.faults);
+    // The problems on an operator's lists come from faults already.
+    if group != Group::Desk || rng.random_ratio(1, 3) {
+        faults::add(schedule, WorldKind::Feature);
+    }
+    // A restore would undo the setup of a short run, unless the feature asks for one.
+    schedule.faults.retain(|fault| !fault.what.action().name().starts_with("restore"));
+    schedule.faults.extend(own);
+}
+
+/// Lets buyers pay for most of their locks, without a long pause.
+fn hurry(rng: &mut SmallRng, work: &mut Load) {
+    work.think_ms = rng.random_range(50..=200);
+    work.cancelled_percent /= 3;
+    work.abandoned_percent /= 3;
+    work.declined_percent /= 3;
+}
+
+fn plain_sale(rng: &mut SmallRng, work: &mut Load, buyers: u32) {
+    hurry(rng, work);
+    (work.buyers, work.tickets, work.bulk) = (buyers, 6 * buyers, 6 * buyers);
+}
+
+/// Lets authorisations outlast their locks, for a part of the run.
+fn pay_late(rng: &mut SmallRng, schedule: &mut Schedule) {
+    schedule.workload.lock_ttl_ms = 1_000;
+    schedule.cluster.knobs.0.insert("payment_grace_ms".into(), rng.random_range(100..=300));
+    schedule.cluster.knobs.0.insert("lock_extensions_max".into(), 0);
+    let slow = FaultKind::SlowBank { by_ms: rng.random_range(1_300..=2_500) };
+    push(schedule, QUIET_MS, rng.random_range(1_000..=4_000), slow);
+}
+
+fn room(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    let opens_after_ms = rng.random_range(500..=1_500);
+    let room = Room { opens_after_ms, visitors: rng.random_range(1..=2), token_ms: rng.random_range(150..=400) };
+    let shows = Shows { fans: 2, guests: 1, rows: 1, standing: 8, room: Some(room), ..Shows::default() };
+    schedule.workload.shows = Some(shows);
+    let at_ms = rng.random_range(opens_after_ms / 2..opens_after_ms);
+    let node = rng.random_range(1..=schedule.nodes);
+    if schedule.nodes > 1 && rng.random() {
+        push(schedule, at_ms, schedule.duration_ms, FaultKind::Split { nodes: vec![node] });
+    } else if rng.random() {
+        for node in (1..=schedule.nodes).map(Target::Node) {
+            push(schedule, at_ms, 4_000, FaultKind::SlowDisk { node, max_ms: 500 });
+        }
+    }
+}
+
+fn full_show(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    schedule.workload.shows = Some(Shows {
+        fans: rng.random_range(3..=5),
+        guests: rng.random_range(0..=1),
+        rows: rng.random_range(0..=1),
+        standing: rng.random_range(4..=10),
+        limit: rng.random_range(3..=8),
+        replace_percent: sometimes(rng, 0.7, 30..=100),
+        ..Shows::default()
+    });
+    match rng.random() {
+        true => pay_late(rng, schedule),
+        false => schedule.workload.abandoned_percent = 50,
+    }
+}
+
+fn edited_seats(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    (schedule.workload.buyers, schedule.workload.cancelled_percent) = (3, 40);
+    let shows = schedule.workload.shows.get_or_insert_default();
+    (shows.listings, shows.edit_ms) = (rng.random_range(4..=8), rng.random_range(50..=150));
+}
+
+fn migration(rng: &mut SmallRng, schedule: &mut Schedule) {
+    plain_sale(rng, &mut schedule.workload, 2);
+    // Some migrations take several entries.
+    let listings = if rng.random() { 8 } else { rng.random_range(110..=130) };
+    schedule.workload.shows = Some(Shows { fans: 1, standing: 4, listings, edit_ms: 200, ..Shows::default() });
+    (schedule.workload.operator_ms, schedule.workload.after_sale_ms) = (200, 300);
+    schedule.workload.refund_requests_percent = 50;
+    schedule.cluster.version = Some(FOUNDING_VERSION_MIN);
+    faults::add_upgrade(rng, schedule);
+}
+
+fn trading(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    schedule.workload.shows = Some(Shows { fans: 3, rows: 1, standing: 6, ..Shows::default() });
+    schedule.workload.trading = Some(Trading {
+        trades: 3,
+        scan_ms: sometimes(rng, 0.7, 200..=500),
+        refund_ms: sometimes(rng, 0.5, 300..=1_000),
+        move_percent: rng.random_range(0..20),
+        ..Trading::default()
+    });
+}
+
+/// Many partial refunds are in flight while the payments service gets new keys.
+fn refunds(rng: &mut SmallRng, schedule: &mut Schedule) {
+    plain_sale(rng, &mut schedule.workload, 4);
+    schedule.workload.trading = Some(Trading { refund_ms: rng.random_range(40..=80), ..Trading::default() });
+    faults::add_new_keys(schedule, rng.random_range(2..=4));
+}
+
+fn cancellation(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    schedule.workload.shows = Some(Shows { fans: 3, rows: 2, standing: 10, limit: 20, ..Shows::default() });
+    let cancel_ms = rng.random_range(1_500..=3_000);
+    schedule.workload.trading = Some(Trading { trades: rng.random_range(0..=1), cancel_ms, ..Trading::default() });
+    schedule.cluster.sweep_rows = rng.random_range(1..=2);
+    schedule.cluster.snapshot_entries = rng.random_range(4..=20);
+    let node = Target::Node(rng.random_range(1..=schedule.nodes));
+    push(schedule, cancel_ms + rng.random_range(0..100), QUIET_MS, FaultKind::Crash { node, power: rng.random() });
+}
+
+fn holds(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    schedule.workload.lock_ttl_ms = 1_000;
+    schedule.workload.box_office = Some(BoxOffice {
+        patrons: 1,
+        clerks: 2,
+        issue_ms: rng.random_range(80..=200),
+        show_ms: rng.random_range(3_000..=6_000),
+        holds_percent: rng.random_range(30..=90),
+        ..BoxOffice::draw(rng)
+    });
+    push(schedule, QUIET_MS, schedule.duration_ms, FaultKind::ClientLoss { permille: rng.random_range(1..=60) });
+}
+
+fn limited_prices(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    let (patrons, price_limit) = (rng.random_range(4..=6), rng.random_range(2..=4));
+    let venue = BoxOffice { patrons, clerks: 0, standing: 40, price_limit, show_ms: 8_000, ..BoxOffice::default() };
+    schedule.workload.box_office = Some(venue);
+    pay_late(rng, schedule);
+}
+
+fn payouts(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    schedule.workload.buyers = 2;
+    let sellers = Pressing { private_sellers: 2, pause_ms: rng.random_range(150..=300), ..Pressing::default() };
+    schedule.workload.pressing = Some(sellers);
+    // A seller's account takes seconds.
+    schedule.duration_ms = schedule.duration_ms.max(8_000);
+    if rng.random_ratio(1, 3) {
+        push(schedule, rng.random_range(2_000..=4_000), 2_000, FaultKind::Restore { new_key: rng.random() });
+    }
+}
+
+/// Operators release, ban, admit and refund, while buyers stand in lines and a rule breaker tries their luck.
+fn operators(rng: &mut SmallRng, schedule: &mut Schedule) {
+    let work = &mut schedule.workload;
+    hurry(rng, work);
+    (work.buyers, work.tickets, work.bulk, work.price_change_ms) = (3, 6, 6, 300);
+    (work.operator_ms, work.bans_percent, work.waiting_percent) = (rng.random_range(150..=400), 25, 80);
+    (work.after_sale_ms, work.refund_requests_percent) = (rng.random_range(150..=400), 70);
+    let breaker = Pressing { rule_breakers: 1, pause_ms: 800, ..Pressing::draw(rng) };
+    work.pressing = Some(Pressing { racers: 0, parties: 0, private_sellers: 0, ..breaker });
+    schedule.cluster.services = None;
+}
+
+fn waiting_lists(rng: &mut SmallRng, schedule: &mut Schedule) {
+    let parties = Pressing { parties: 4, pause_ms: rng.random_range(80..=250), ..Pressing::default() };
+    schedule.workload.pressing = Some(parties);
+}
+
+/// Scripts expect the ledger's usual policy.
+fn run_scripts(schedule: &mut Schedule, errands: Errands) {
+    schedule.cluster.knobs.keep_policy();
+    schedule.workload.lock_ttl_ms = 2_000;
+    schedule.workload.errands = Some(errands);
+}
+
+fn errands(rng: &mut SmallRng, schedule: &mut Schedule) {
+    let errands = Errands {
+        runners: 3,
+        pause_ms: rng.random_range(50..=150),
+        repeat_percent: sometimes(rng, 0.5, 5..=30),
+        trouble_percent: sometimes(rng, 0.3, 20..=40),
+        ..Errands::default()
+    };
+    run_scripts(schedule, errands);
+}
+
+fn desk(rng: &mut SmallRng, schedule: &mut Schedule, scripts: &str) {
+    let (scripts, trouble_percent) = (vec![scripts.into()], sometimes(rng, 0.7, 20..=40));
+    run_scripts(schedule, Errands { scripts, runners: 3, pause_ms: 50, repeat_percent: 10, trouble_percent });
+}
+
+fn failing_refunds(rng: &mut SmallRng, schedule: &mut Schedule) {
+    plain_sale(rng, &mut schedule.workload, 3);
+    let (refund_ms, mishap_ms) = (rng.random_range(80..=200), rng.random_range(40..=100));
+    schedule.workload.trading = Some(Trading { refund_ms, mishap_ms, ..Trading::default() });
+    desk(rng, schedule, "failed-refunds");
+}
+
+fn lost_charges(rng: &mut SmallRng, schedule: &mut Schedule) {
+    let work = &mut schedule.workload;
+    plain_sale(rng, work, 5);
+    work.shows = Some(Shows { fans: 2, standing: 20, ..Shows::default() });
+    (work.at_once_percent, work.redirected_percent) = (rng.random_range(20..=60), rng.random_range(20..=60));
+    let at_ms = rng.random_range(1_200..=1_800);
+    let mishap_ms = sometimes(rng, 0.5, 80..=200);
+    work.trading = Some(Trading { cancel_ms: at_ms + QUIET_MS, mishap_ms, ..Trading::default() });
+    schedule.duration_ms = schedule.duration_ms.max(7_000);
+    push(schedule, at_ms, rng.random_range(1_000..=1_800), FaultKind::Restore { new_key: rng.random() });
+    desk(rng, schedule, "lost-charges");
+}
