@@ -5,6 +5,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::payments::deployment::{Deployment, DeploymentRecord};
 use holdfast_ledger::command::{Actor, Command, Service};
+use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -23,19 +24,29 @@ const RECENT_PAYMENTS: usize = 100;
 /// If the ledger cannot record a reconciliation, the service reconciles charges up to this age at every start.
 const UNRECORDED_WINDOW_MS: u64 = 30 * 86_400_000;
 
+/// Returns the newest of the recent payments that has a charge, with the charge's id.
+fn last_charge(state: &Ledger) -> Result<Option<(PaymentId, String)>, StoreError> {
+    let recent = query::last_payments_upto(state, state.meta().lineage, RECENT_PAYMENTS)?;
+    Ok(recent.into_iter().find_map(|(id, payment)| Some((id, payment.intent_id?))))
+}
+
 fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
     let (meta, deployment) = (state.meta(), state.deployment()?);
     let registered = query::service_keys(state)?.into_iter().filter(|(_, key)| key.service == Service::Payments);
     let mut keys = deployment.revoked_payment_keys;
     keys.extend(registered.map(|(id, key)| (id, key.registered_ms)));
     keys.sort_by_key(|(_, registered_ms)| *registered_ms);
-    let (restored_from, earliest_ms, last_intent_id) = if versions::has_deployment(meta.version) {
-        (deployment.unreconciled_from, 0, None)
-    } else {
-        let recent = query::last_payments_upto(state, meta.lineage, RECENT_PAYMENTS)?;
-        let last_intent_id = recent.into_iter().find_map(|(_, payment)| payment.intent_id);
-        (meta.lineage.checked_sub(1), meta.now_ms.saturating_sub(UNRECORDED_WINDOW_MS), last_intent_id)
+    let has_record = versions::has_deployment(meta.version);
+    // A restore below version 6 has left no record, and the version may have been raised before the service started.
+    // Until the service has made a charge since, the ledger cannot tell.
+    let may_lack_record = meta.lineage > 0 && deployment.restored_ms == 0 && deployment.unreconciled_from.is_none();
+    let last_charge = if !has_record || may_lack_record { last_charge(state)? } else { None };
+    let has_charged = last_charge.as_ref().is_some_and(|(payment, _)| payment.0.lineage() == meta.lineage);
+    let (restored_from, earliest_ms) = match !has_record || may_lack_record && !has_charged {
+        true => (meta.lineage.checked_sub(1), meta.now_ms.saturating_sub(UNRECORDED_WINDOW_MS)),
+        false => (deployment.unreconciled_from, 0),
     };
+    let last_intent_id = last_charge.filter(|_| !has_record).map(|(_, intent_id)| intent_id);
     // The backup is at least as new as its last payment.
     let last = restored_from.map(|lineage| query::last_payments_upto(state, lineage, 1)).transpose()?;
     let since_ms = last.map(|last| last.first().map_or(0, |(_, payment)| payment.created_ms).max(earliest_ms));

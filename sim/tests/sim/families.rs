@@ -41,6 +41,7 @@ scenarios! {
     partition_during_a_membership_change,
     payments_key_changes_during_refunds,
     preferred_voter_applies_slowly,
+    raise_right_after_a_restore_at_version_5,
     refunds_are_retried_while_payments_die,
     restore_while_banks_decide,
     seats_are_edited_while_locked,
