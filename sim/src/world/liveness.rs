@@ -50,6 +50,8 @@ struct Situation {
     lacks_time: bool,
     /// Whether the leader applies slowly. It may keep its place while its lag is a few seconds.
     is_slow: bool,
+    /// Whether a change of the members is uncommitted. It may need a new voter that has failed meanwhile.
+    is_changing: bool,
 }
 
 /// The leader's position at one time.
@@ -156,10 +158,17 @@ impl World {
         let machines = self.statuses().into_iter().map(|(number, status)| (number, status.node_id, voters(&status)));
         let leader = self.leader();
         let lacks_time = leader.is_some_and(|leader| self.lacks_time(leader));
+        let is_changing = self.consensus.lock().is_changing();
         let faults = self.active_faults.lock();
         let mut running = faults.running.values();
         let is_slow = running.any(|(what, target)| matches!(what, FaultKind::SlowApply { .. }) && *target == leader);
-        Situation { faults: (faults.begun, faults.running.len()), machines: machines.collect(), lacks_time, is_slow }
+        Situation {
+            faults: (faults.begun, faults.running.len()),
+            machines: machines.collect(),
+            lacks_time,
+            is_slow,
+            is_changing,
+        }
     }
 
     fn position(&self) -> Option<Position> {
@@ -191,7 +200,7 @@ impl World {
 
     /// Returns `None` if the faults spare no majority of the `settled` voters.
     fn health(&self, situation: &Situation, settled: &BTreeSet<NodeId>) -> Option<Health> {
-        if situation.is_slow {
+        if situation.is_slow || situation.is_changing {
             return None;
         }
         let faults = self.active_faults.lock();

@@ -36,8 +36,12 @@ pub async fn run(env: Arc<Environment>, number: u32) {
         return;
     }
     env.trace.note(format_args!("n{number} starts"));
+    let deaths = || env.machines[&number].deaths.load(Ordering::Relaxed);
+    let deaths_before = deaths();
     let node = match start(&env, number).await {
         Ok(node) => node,
+        // A machine that dies at a failpoint of its start runs on until it yields.
+        Err(_) if deaths() > deaths_before => return,
         Err(reason) => return env.stopped(number, reason),
     };
     env.trace.note(format_args!("n{number} is up"));

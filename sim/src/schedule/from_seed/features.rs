@@ -27,10 +27,12 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Typed, holds),
     (Group::Typed, payouts),
     (Group::Desk, lost_charges),
+    (Group::Desk, failing_refunds),
     (Group::Typed, edited_seats),
     (Group::Scripted, errands),
     (Group::Typed, limited_prices),
     (Group::Rooms, room),
+    (Group::Typed, payouts),
     (Group::Typed, cancellation),
     (Group::Desk, failing_refunds),
     (Group::Scripted, errands),
@@ -40,6 +42,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Migration, migration),
     (Group::Typed, payouts),
     (Group::Typed, refunds),
+    (Group::Desk, failing_refunds),
     (Group::Desk, lost_charges),
     (Group::Typed, full_show),
 ];
@@ -216,12 +219,12 @@ fn limited_prices(rng: &mut SmallRng, schedule: &mut Schedule) {
 fn payouts(rng: &mut SmallRng, schedule: &mut Schedule) {
     hurry(rng, &mut schedule.workload);
     schedule.workload.buyers = 2;
-    let sellers = Pressing { private_sellers: 2, pause_ms: rng.random_range(150..=300), ..Pressing::default() };
+    let sellers = Pressing { private_sellers: 4, pause_ms: rng.random_range(250..=500), ..Pressing::default() };
     schedule.workload.pressing = Some(sellers);
     // A seller's account takes seconds.
-    schedule.duration_ms = schedule.duration_ms.max(8_000);
-    if rng.random_ratio(1, 3) {
-        push(schedule, rng.random_range(2_000..=4_000), 2_000, FaultKind::Restore { new_key: rng.random() });
+    schedule.duration_ms = schedule.duration_ms.max(12_000);
+    if rng.random() {
+        push(schedule, rng.random_range(2_000..=7_000), 2_000, FaultKind::Restore { new_key: rng.random() });
     }
 }
 
@@ -261,7 +264,7 @@ fn errands(rng: &mut SmallRng, schedule: &mut Schedule) {
 }
 
 fn desk(rng: &mut SmallRng, schedule: &mut Schedule, scripts: &str) {
-    let (scripts, trouble_percent) = (vec![scripts.into()], sometimes(rng, 0.7, 20..=40));
+    let (scripts, trouble_percent) = (vec![scripts.into()], sometimes(rng, 0.9, 20..=40));
     run_scripts(schedule, Errands { scripts, runners: 3, pause_ms: 50, repeat_percent: 10, trouble_percent });
 }
 

@@ -98,7 +98,7 @@ impl Kind {
             Kind::Minority | Kind::Single | Kind::Successor | Kind::Twins => 3_000,
             Kind::Money | Kind::Feature => 6_000,
             Kind::Dense | Kind::Reckless => 7_000,
-            Kind::Storage => 8_500,
+            Kind::Storage => 10_500,
             Kind::Shop => 10_000,
         }
     }

@@ -34,7 +34,7 @@ const REGULAR: &[Point] = &[
     Point::AfterPurge,
 ];
 
-/// The steps that need a leader who lasts for a second. A fault waits for them from the start.
+/// The steps that need a leader who lasts for a second. A fault waits for them as long as it takes.
 const SLOW: &[Point] = &[Point::BeforeOutboxAcknowledgement, Point::AfterOutboxAcknowledgement];
 
 /// The other steps, each with the faults that cause it.
@@ -68,11 +68,13 @@ pub(super) fn add(schedule: &mut Schedule) {
     schedule.cluster.snapshot_entries = rng.random_range(6..=16);
     schedule.cluster.log_entries_kept = rng.random_range(0..=4);
     schedule.cluster.knobs.0.insert("purge_batch_entries".into(), rng.random_range(1..=4));
-    let slow = *SLOW.choose(rng).expect("there are some");
-    strike(rng, schedule, slow, QUIET_MS);
+    // Whichever strikes first costs the other its leader.
+    for (point, at_ms) in SLOW.sample(rng, 2).zip([QUIET_MS, EPISODE_MS]).collect::<Vec<_>>() {
+        strike(rng, schedule, *point, at_ms);
+    }
     let mut episodes: Vec<&Episode> = EPISODES.iter().collect();
     episodes.shuffle(rng);
-    let first = rng.random_ratio(3, 5).then_some(&DEPOSITION);
+    let first = rng.random_ratio(9, 10).then_some(&DEPOSITION);
     let times = (QUIET_MS..schedule.duration_ms - AWAY_MS).step_by(EPISODE_MS as usize);
     for (episode, at_ms) in first.into_iter().chain(episodes.into_iter().cycle()).zip(times) {
         let at_ms = at_ms + rng.random_range(0..QUIET_MS);
