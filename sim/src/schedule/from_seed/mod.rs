@@ -160,6 +160,14 @@ pub fn from_seed(seed: u64, size: Size) -> Schedule {
     }
     if size.duration_ms > 0 {
         schedule.duration_ms = size.duration_ms;
+        // These faults require an outcome by their end, so they cannot be shortened.
+        let has_deadline = |what: &FaultKind| {
+            matches!(
+                what,
+                FaultKind::SlowCatchUp { .. } | FaultKind::SlowFailover { .. } | FaultKind::StartTwice { .. }
+            )
+        };
+        schedule.faults.retain(|it| !has_deadline(&it.what) || it.at_ms + it.for_ms <= size.duration_ms);
     }
     finish(schedule)
 }
