@@ -39,7 +39,7 @@ apiVersion: v1
 data:
   backup-to: s3://bucket/holdfast
   help-address: help@tickets.example.org
-  image: registry.example.org/holdfast:0.5.0
+  image: registry.example.org/holdfast:0.6.0
   ingress-class: traefik
   nodes: "3"
   privacy-url: https://tickets.example.org/privacy
@@ -230,7 +230,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: registry.example.org/holdfast:0.5.0
+        image: registry.example.org/holdfast:0.6.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -333,7 +333,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: registry.example.org/holdfast:0.5.0
+        image: registry.example.org/holdfast:0.6.0
         name: operator
         resources:
           limits:
@@ -420,7 +420,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: registry.example.org/holdfast:0.5.0
+        image: registry.example.org/holdfast:0.6.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -569,7 +569,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: registry.example.org/holdfast:0.5.0
+        image: registry.example.org/holdfast:0.6.0
         lifecycle:
           preStop:
             sleep:
