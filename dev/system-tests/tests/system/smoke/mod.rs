@@ -4,6 +4,7 @@
 
 mod browser;
 mod cluster;
+mod new_fixture;
 mod purchase;
 mod releases;
 mod restore;

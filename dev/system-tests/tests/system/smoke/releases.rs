@@ -1,8 +1,5 @@
 //! Checks that a data directory of each release still opens: the archives in `tests/fixtures`, each with the hash of
-//! its state.
-//!
-//! A directory is made once, by the build that introduces its version: `cargo test --workspace --test cli --test system
-//! make_the_directory -- --ignored`.
+//! its state. `new_fixture` writes them.
 
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
@@ -19,44 +16,25 @@ use serde_json::{Value, json};
 
 use crate::backups::{output_of, sell, str_of};
 use crate::members::{done, id};
-use crate::support::{
-    Load, TIMEOUT, TestDir, WAIT, assert_verified, cluster, holdfast, http, plan, program, text, until,
-};
+use crate::support::{Load, TIMEOUT, TestDir, WAIT, assert_verified, holdfast, http, plan, program, text, until};
 
 const PRICE_MINOR: u64 = 12_50;
 
-fn fixture(name: &str) -> PathBuf {
+pub(super) fn fixture(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name)
 }
 
-fn tar(args: &[&str]) {
+pub(super) fn tar(args: &[&str]) {
     let output = Command::new("tar").args(args).output().expect("tar is there");
     assert!(output.status.success(), "{args:?}: {}", text(&output.stderr));
 }
 
 /// Returns the hash of a stopped node's state, as `holdfast verify` prints it.
-fn state_hash(data: &Path) -> String {
+pub(super) fn state_hash(data: &Path) -> String {
     let output = text(&holdfast(&["verify", "--data", data.to_str().expect("a path of text")]).stdout);
     let line = output.lines().find(|line| line.contains("state: hash ")).unwrap_or_else(|| panic!("no hash: {output}"));
     let word = |word: &&str| word.len() == 32 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
     line.split_whitespace().find(word).expect("a hash").to_string()
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "makes the folder of this version: once, when it is released"]
-async fn make_the_directory() {
-    let dir = TestDir::new();
-    let mut cluster = cluster(dir.path(), 1).await;
-    let mut load = Load::start(&cluster, 3, 60).await;
-    load.wait_for(12).await;
-    assert!(!load.finish().await.orders.is_empty());
-    assert_eq!(cluster.stop(0).expect("stops"), Some(0));
-    let hash = state_hash(&cluster.members[0].data);
-    // The archive leaves out the keys, whose machine no longer exists, and RocksDB's own logs, which are not read.
-    let archive = fixture(&format!("version-{}.tar.gz", Versions::SHIPPED.max)).display().to_string();
-    let from = dir.path().display().to_string();
-    tar(&["-czf", &archive, "--exclude=LOG*", "--exclude=in-use", "--exclude=mail", "-C", &from, "node-1"]);
-    std::fs::write(fixture(&format!("version-{}.hash", Versions::SHIPPED.max)), hash + "\n").expect("written");
 }
 
 fn offer(ticket: String) -> Offer {
@@ -254,7 +232,7 @@ async fn a_directory_of_the_first_version_opens_and_continues() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn released_logs_decide_as_before_and_their_orders_survive_the_raise() {
-    for version in [7, 9] {
+    for version in [7, 9, 10] {
         replay_and_raise(version).await;
     }
 }
@@ -276,7 +254,9 @@ async fn replay_and_raise(version: u8) {
     let before = sums().await;
     assert!(before.iter().any(|[.., refunded]| !refunded.is_null()), "{before:?}");
     assert_eq!(done(&cluster, 0, &["version"])["version"], version);
-    done(&cluster, 0, &["raise"]);
+    if done(&cluster, 0, &["version"])["version"] != Versions::SHIPPED.max {
+        done(&cluster, 0, &["raise"]);
+    }
     assert_eq!(done(&cluster, 0, &["version"])["version"], Versions::SHIPPED.max);
     assert_eq!(sums().await, before);
     sell(&cluster, "newcomer").await;
