@@ -6,14 +6,16 @@ use std::time::Duration;
 
 use holdfast_cli::client::{Account, ApiRequest};
 use holdfast_cli::testbed::showcase::PRODUCTIONS;
+use holdfast_cli::testbed::shows::STANDING;
 use serde_json::json;
 
 use super::taps::SCREENS;
 use super::{OPERATOR, Storefront, pay, sign_in};
+use crate::room::set_sale_start;
 use crate::support::browser::{Browser, DARK, DESK, Device};
 
 /// The pictures in the repository.
-const IN_DOCS: [&str; 12] = [
+const IN_DOCS: [&str; 13] = [
     "counter-light",
     "gate-in-phone",
     "gate-used-phone",
@@ -23,6 +25,7 @@ const IN_DOCS: [&str; 12] = [
     "order-pay-light",
     "prices-light",
     "production-light",
+    "room-draw-light",
     "seat-map-light",
     "show-light",
     "ticket-line-dark",
@@ -249,6 +252,22 @@ async fn take_pictures_of_the_box_office() {
             take(&browser, name, shape).await;
         }
     }
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes pictures; run by make screens"]
+async fn take_pictures_of_the_waiting_room() {
+    let shop = Storefront::open(1).await;
+    let id = STANDING.publish(&shop.client, &shop.seller).await.expect("a show");
+    let show = format!("/api/shows/{id}");
+    set_sale_start(&shop.cluster.urls()[0], &shop.seller, &show, 1).await;
+    shop.ask(ApiRequest::put(format!("{show}/room"), json!({ "mode": "anonymous" })).by(&shop.seller), 200).await;
+    let browser = shop.visitor(DESK).await;
+    browser.go(&format!("/shows/{id}")).await;
+    browser.click("#join").await;
+    browser.wait_for("You are in the draw").await;
+    take(&browser, "room-draw", "light").await;
     browser.close().await;
 }
 
