@@ -106,7 +106,7 @@ enum Command {
         #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..))]
         again_every: u64,
         /// The log of all swarms so far.
-        #[arg(long, alias = "book", value_name = "FILE", default_value_os_t = places::swarm_log())]
+        #[arg(long, alias = "book", value_name = "FILE", default_value_os_t = places::swarm_log(!workloads().is_empty()))]
         log: PathBuf,
         /// Where to write the schedules of runs that fail.
         #[arg(long, value_name = "DIR")]

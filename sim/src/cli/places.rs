@@ -20,9 +20,9 @@ pub fn scenarios() -> PathBuf {
 }
 
 /// Returns the default log of swarms. A program with its own workloads keeps it in the current directory.
-pub fn swarm_log() -> PathBuf {
+pub fn swarm_log(has_own_workloads: bool) -> PathBuf {
     const NAME: &str = "swarms.txt";
-    if super::workloads().is_empty() { in_checkout(NAME) } else { NAME.into() }
+    if has_own_workloads { NAME.into() } else { in_checkout(NAME) }
 }
 
 /// Returns the path of a file in the checkout, or without one in the current directory.

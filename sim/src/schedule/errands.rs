@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::clients::errands::SCRIPTS;
-
 /// Clients who run errands. The checks that need a model of every request leave such a run out.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -28,6 +26,15 @@ impl Default for Errands {
 }
 
 impl Errands {
+    /// The scripts that a schedule can name.
+    pub(crate) const SCRIPTS: [(&str, &str); 5] = [
+        ("seats", include_str!("../../errands/seats.txt")),
+        ("prices", include_str!("../../errands/prices.txt")),
+        ("sellers", include_str!("../../errands/sellers.txt")),
+        ("failed-refunds", include_str!("../../errands/failed-refunds.txt")),
+        ("lost-charges", include_str!("../../errands/lost-charges.txt")),
+    ];
+
     /// Describes unknown scripts, and the values that are out of their range.
     pub(super) fn problems(&self) -> Vec<String> {
         let ranges = [
@@ -37,7 +44,7 @@ impl Errands {
             ("trouble_percent", self.trouble_percent.into(), 0..=100),
         ];
         let mut problems = super::check::out_of_range("errands", ranges);
-        let known = SCRIPTS.map(|(name, _)| name);
+        let known = Errands::SCRIPTS.map(|(name, _)| name);
         if self.scripts.is_empty() || self.scripts.iter().any(|name| !known.contains(&name.as_str())) {
             problems.push(format!("workload.errands.scripts: one or more of {}", known.join(", ")));
         }

@@ -26,11 +26,11 @@ use super::broker::SimBroker;
 use super::clocks::SimClock;
 use super::distance::DistantNetwork;
 use super::hard_states::HardStates;
+use super::late_reports::LateReports;
 use super::listeners::{HeardEvents, RecordedEmail, TicketCopy};
 use super::members::{Members, http_addr, ip};
 use super::network::NetworkFaults;
 use super::observer::{Observed, Stop};
-use super::service_client::LateReport;
 use super::triggers::Triggers;
 use crate::checks::lineages::EndedLineages;
 use crate::random::number as stream_number;
@@ -132,7 +132,7 @@ pub struct Environment {
     /// The services' reports, and the crashes at steps of storage.
     pub reach: Mutex<Reach>,
     /// The reports that wait for a newer one to overtake them.
-    pub late_reports: Mutex<Vec<LateReport>>,
+    pub late_reports: Mutex<LateReports>,
     pub ticket_copy: TicketCopy,
     pub heard_events: HeardEvents,
     /// All events, with those that the ledger has dropped.

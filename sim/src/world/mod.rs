@@ -25,6 +25,7 @@ mod failover;
 mod faults;
 pub mod hard_states;
 mod health;
+mod late_reports;
 pub mod listeners;
 mod liveness;
 mod machine;

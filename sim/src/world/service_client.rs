@@ -47,18 +47,6 @@ enum Fate {
     Overtaken,
 }
 
-/// A report that waits for newer ones.
-pub struct LateReport {
-    call: HttpCall,
-    /// The number of those that still come first.
-    newer: u32,
-}
-
-/// Returns the part of a report's path that names its payment, its charge or its kind.
-fn subject(call: &HttpCall) -> impl Iterator<Item = &str> {
-    call.path.split('/').take(5)
-}
-
 /// Delivers a call after a delay, whatever becomes of the service.
 fn deliver_later(node: u32, call: HttpCall, delay: Duration) {
     outside().spawn(async move {
@@ -113,7 +101,7 @@ impl ServiceClient {
             }
             Fate::Overtaken => {
                 let newer = rng.random_range(1..=NEWER_REPORTS_MAX);
-                self.env.late_reports.lock().push(LateReport { call: call.clone(), newer });
+                self.env.late_reports.lock().hold(call.clone(), newer);
             }
             Fate::Lost | Fate::ResponseLost => {}
         }
@@ -123,11 +111,8 @@ impl ServiceClient {
     /// Counts a report that the ledger has accepted, and delivers those that it has overtaken.
     fn note_report(&self, node: u32, report: &HttpCall) {
         self.env.reach.lock().count(Area::Service, &report_name(&report.path), 1);
-        let is_due = |late: &mut LateReport| {
-            late.newer -= u32::from(subject(&late.call).eq(subject(report)));
-            late.newer == 0
-        };
-        for LateReport { call, .. } in self.env.late_reports.lock().extract_if(.., is_due) {
+        let overtaken = self.env.late_reports.lock().overtake(report);
+        for call in overtaken {
             self.env.trace.note(format_args!("service call {} arrives after {}", call.path, report.path));
             self.env.hard_states.lock().reached.insert(HardState::OvertakenReport);
             deliver_later(node, call, Duration::ZERO);

@@ -15,15 +15,6 @@ use crate::schedule::{Errands, Pressing};
 
 const FORBIDDEN: &str = include_str!("../../../errands/forbidden.txt");
 
-/// The scripts that a schedule can name.
-pub const SCRIPTS: [(&str, &str); 5] = [
-    ("seats", include_str!("../../../errands/seats.txt")),
-    ("prices", include_str!("../../../errands/prices.txt")),
-    ("sellers", include_str!("../../../errands/sellers.txt")),
-    ("failed-refunds", include_str!("../../../errands/failed-refunds.txt")),
-    ("lost-charges", include_str!("../../../errands/lost-charges.txt")),
-];
-
 /// Sends forbidden requests until closing.
 pub async fn break_rules(client: Client, pressing: Pressing) {
     let Pressing { repeat_percent, stray_percent, pause_ms, .. } = pressing;
@@ -33,7 +24,7 @@ pub async fn break_rules(client: Client, pressing: Pressing) {
 
 /// Follows scripts until closing.
 pub async fn follow(client: Client, errands: Errands) {
-    let scripts = SCRIPTS.into_iter().filter(|(name, _)| errands.scripts.iter().any(|own| own == name));
+    let scripts = Errands::SCRIPTS.into_iter().filter(|(name, _)| errands.scripts.iter().any(|own| own == name));
     let manner = Manner { repeat_percent: errands.repeat_percent, stray_percent: 0, is_strict: true };
     run_all(client, scripts.flat_map(|(_, text)| script::parse(text)).collect(), errands.pause_ms, manner).await;
 }

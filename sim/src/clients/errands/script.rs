@@ -113,7 +113,7 @@ mod tests {
     /// A step with an unknown variable would end its errand silently.
     #[test]
     fn every_variable_of_the_scripts_is_set_before_it_is_used() {
-        for errand in crate::clients::errands::SCRIPTS.into_iter().flat_map(|(_, script)| parse(script)) {
+        for errand in crate::schedule::Errands::SCRIPTS.into_iter().flat_map(|(_, script)| parse(script)) {
             let mut variables = BTreeMap::from([("n", String::new()), ("nothing", String::new())]);
             for step in errand {
                 variables.insert(step.actor, String::new());
