@@ -8,6 +8,7 @@
 mod acks;
 mod broker;
 mod cancellation;
+mod open_money;
 mod pile;
 mod relay;
 mod released;
@@ -91,6 +92,8 @@ enum Ending {
     Taken,
     LetGo,
     GivenBack,
+    /// A bank has sent it without a capture after the order had ended, and it is refunded.
+    TooLate,
 }
 
 /// The number of instances of each service in a drill, and how emails are received.
@@ -192,7 +195,7 @@ impl Drill {
 
     /// Returns how many of the test's own orders were refunded.
     fn refunds(&self) -> usize {
-        self.own.values().filter(|ending| **ending == Ending::GivenBack).count()
+        self.own.values().filter(|ending| matches!(ending, Ending::GivenBack | Ending::TooLate)).count()
     }
 
     /// Waits until the stream no longer grows, the consumer has seen all of it, no charge is open and the emails are
@@ -276,6 +279,7 @@ impl Drill {
                     Ending::Taken => stands == ("succeeded", 1, false),
                     Ending::LetGo => stands.0 == "canceled" && stands.1 == 0,
                     Ending::GivenBack => stands == ("succeeded", 1, true),
+                    Ending::TooLate => stands == ("succeeded", 0, true),
                 };
                 if !is_right || intent.amount_minor != PRICE_MINOR {
                     wrong.push(format!("{intent:?}: it must be {ending:?}"));

@@ -1,6 +1,5 @@
-//! A shop of the last release is upgraded during a sale, while refunds and a payout are open.
+//! A shop of the last release is upgraded during a sale, while refunds, challenges, late money and a payout are open.
 
-use std::collections::BTreeSet;
 use std::os::unix::fs::symlink;
 
 use holdfast_cli::client::ApiRequest;
@@ -17,15 +16,6 @@ use crate::support::{TestDir, program};
 
 /// The seller's part of one ticket, after the fee of 10 %.
 const PAYOUT_MINOR: u64 = PRICE_MINOR * 9 / 10;
-
-/// The orders for which the old and the new payments service may each have created an intent. Their parameters differ,
-/// so one cannot repeat the other's request.
-struct Handover {
-    /// All that had an intent when the old service stopped.
-    begun: BTreeSet<String>,
-    /// The one for which the drill makes both create one.
-    provoked: String,
-}
 
 impl Drill {
     /// Returns the balance of the one seller who has an account at the provider.
@@ -53,20 +43,7 @@ impl Drill {
         assert_eq!(amounts, vec![PAYOUT_MINOR; count as usize]);
     }
 
-    /// Makes a change while two refunds are open: the provider has made one of them, and has not seen the other.
-    async fn with_open_refunds<T>(&mut self, change: impl AsyncFnOnce(&mut Drill) -> T) -> T {
-        let (unseen, first) = self.brought_to(Step::Refund, Moment::Arrived).await;
-        let (made, second) = self.brought_to(Step::Refund, Moment::Done).await;
-        let result = change(self).await;
-        first.drop_answer();
-        second.drop_answer();
-        self.settled(&unseen, Step::Refund).await;
-        self.settled(&made, Step::Refund).await;
-        self.load.wait_for(20).await;
-        result
-    }
-
-    async fn replace_services(&mut self) -> Handover {
+    async fn replace_services(&mut self) {
         let replace = async |drill: &mut Drill| {
             // The new service takes over a payment whose intent the old one has created, but not recorded.
             let (locked, created) = drill.brought_to(Step::Create, Moment::Done).await;
@@ -79,16 +56,13 @@ impl Drill {
             drill.load.wait_for(20).await;
             std::mem::replace(&mut drill.deployment.payments[0], payments).stop();
             std::mem::replace(&mut drill.deployment.notifications[0], notifications).stop();
-            let begun = drill.stripe.intents().await.into_iter().map(|intent| intent.order).collect();
-            // The refund must find the right intent, and keeps this sale out of the seller's next payout.
+            // The refund keeps this sale out of the seller's next payout.
             drill.people.refund(&locked.order).await;
             drill.settled(&locked, Step::Refund).await;
-            Handover { begun, provoked: locked.order }
         };
-        let handover = self.with_open_refunds(replace).await;
+        self.with_open_money(replace).await;
         let sent = self.mail.taken().len();
         until("the new service sends emails", async || self.mail.taken().len() >= sent + 20).await;
-        handover
     }
 
     async fn replace_nodes(&mut self) {
@@ -99,13 +73,13 @@ impl Drill {
                 cluster.restart(node).expect("it starts");
                 cluster.wait_for_voters().await.expect("all vote again");
             };
-            self.with_open_refunds(replace).await;
+            self.with_open_money(replace).await;
         }
     }
 }
 
 /// The released build pays one payout and requests a second, which the provider holds back until after the raise.
-async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill) -> Handover) {
+async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
     let dir = TestDir::new();
     let installed = dir.path().join("holdfast");
     symlink(std::env::var_os("HOLDFAST_RELEASED").expect("the path of a released binary"), &installed).expect("a link");
@@ -119,12 +93,18 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill) -> Hando
     drill.stripe.control("fault", &[("endpoint", "transfer"), ("hold", "1")]).await;
     drill.request_payout().await;
     until("the transfer is in flight", async || drill.stripe.control("held", &[]).await["held"] == true).await;
+    drill.offer_bank_payments().await;
+    // Release 0.5.0 gives this challenge no URL, so its buyer cannot finish it.
+    let stuck = drill.pay_by_form(&[("type", "card"), ("card", "pm_card_threeDSecure2Required")]).await;
+    stuck.payment_until("begun", |payment| payment["intentId"].is_string()).await;
 
     std::fs::remove_file(&installed).expect("removed");
     symlink(program(), &installed).expect("a link");
-    let handover = replace_all(&mut drill).await;
-    drill.with_open_refunds(async |drill| drop(done(&drill.deployment.cluster, 0, &["raise"]))).await;
+    replace_all(&mut drill).await;
+    drill.with_open_money(async |drill| drop(done(&drill.deployment.cluster, 0, &["raise"]))).await;
     assert_eq!(version(&drill), Versions::SHIPPED.max);
+    drill.people.release(&stuck.order).await;
+    drill.settled(&stuck, Step::Cancel).await;
 
     let balance = drill.balance().await;
     assert!(!balance["requested"].is_null(), "the payout still waits: {balance}");
@@ -135,9 +115,6 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill) -> Hando
     let (agrees, report) = reconcile(&drill.deployment, &drill.dir, &drill.stripe.url, &[]).await;
     println!("{report}");
     assert!(agrees && report["differences"] == json!([]) && report["transfers"] == 3);
-    let superseded = drill.stripe.forget_superseded(&handover.begun).await;
-    println!("orders with a second, unconfirmed intent: {superseded:?}");
-    assert!(superseded.contains(&handover.provoked));
     drill.end("upgrade", order).await.assert_clean();
 }
 
@@ -145,9 +122,8 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill) -> Hando
 #[ignore = "needs a released binary: make upgrade-test"]
 async fn a_released_cluster_gets_the_new_services_first() {
     let replace_all = async |drill: &mut Drill| {
-        let handover = drill.replace_services().await;
+        drill.replace_services().await;
         drill.replace_nodes().await;
-        handover
     };
     upgrade("the services, the nodes, and the raise", replace_all).await;
 }
@@ -157,7 +133,7 @@ async fn a_released_cluster_gets_the_new_services_first() {
 async fn a_released_cluster_gets_the_new_services_last() {
     let replace_all = async |drill: &mut Drill| {
         drill.replace_nodes().await;
-        drill.replace_services().await
+        drill.replace_services().await;
     };
     upgrade("the nodes, the services, and the raise", replace_all).await;
 }

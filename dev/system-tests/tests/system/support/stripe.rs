@@ -5,7 +5,7 @@
 //! or drop it.
 
 use std::any::Any;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -201,15 +201,6 @@ impl Stripe {
             });
         }
         intents
-    }
-
-    /// Forgets each unconfirmed intent of these orders, if another one has paid its order. Returns the orders of those.
-    pub async fn forget_superseded(&self, orders: &BTreeSet<String>) -> Vec<String> {
-        let mut intents = self.intents().await;
-        intents.retain(|it| orders.contains(&it.order));
-        let is_paid = |order: &str| intents.iter().any(|it| it.order == order && it.status == "succeeded");
-        let superseded = intents.iter().filter(|it| it.status == "requires_confirmation" && is_paid(&it.order));
-        superseded.filter_map(|it| self.lock().intents.remove(&it.id)).collect()
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, Charges> {

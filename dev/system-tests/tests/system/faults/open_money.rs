@@ -1,0 +1,100 @@
+//! Payments that are unfinished while a drill changes the shop: refunds, challenges, and money that arrives late.
+
+use holdfast_cli::client::ApiRequest;
+use serde_json::{Value, json};
+
+use super::{Drill, Ending};
+use crate::support::people::Locked;
+use crate::support::stripe::{Caught, Moment, Step};
+
+const METHODS: [&str; 2] = ["card", "ideal"];
+
+impl Drill {
+    /// Lets buyers pay by iDEAL, whose money can arrive after the lock has ended.
+    pub(super) async fn offer_bank_payments(&self) {
+        let request = ApiRequest::put("/api/operator/payment-methods", json!({ "methods": METHODS }));
+        self.people.as_operator(request).await.expect(200, "the methods").unwrap();
+    }
+
+    /// Pays for a new ticket in euros with a confirmation token, as the checkout does. `choice` describes the token.
+    pub(super) async fn pay_by_form(&self, choice: &[(&str, &str)]) -> Locked {
+        let ticket = self.people.sell(json!({ "title": "Seat", "price": 20, "currency": "EUR" })).await;
+        let locked = self.people.lock(ticket.body["id"].as_str().expect("a ticket")).await;
+        let allowed = METHODS.join(",");
+        let token = self.stripe.control("token", &[choice, &[("allowed", &allowed)]].concat()).await;
+        locked.pay(token["id"].as_str().expect("a token"));
+        locked
+    }
+
+    /// Waits until the buyer is sent to their bank, which then gives this result: `yes`, `no` or `slow`.
+    async fn decide(&self, locked: &Locked, result: &str) {
+        let payment = until_redirected(locked).await;
+        let intent = payment["intentId"].as_str().expect("an intent");
+        self.stripe.control("agree", &[("payment_intent", intent), ("says", result)]).await;
+    }
+
+    /// Returns an order that has lost its ticket to another buyer while its bank is still processing the payment.
+    async fn overtaken(&self) -> (Locked, Value) {
+        let late = self.pay_by_form(&[("type", "ideal")]).await;
+        self.decide(&late, "slow").await;
+        self.people.release(&late.order).await;
+        self.people.lock(&late.ticket).await;
+        let intent = late.payment().await["intentId"].clone();
+        (late, intent)
+    }
+
+    async fn arrive(&self, intent: &Value) {
+        self.stripe.control("agree", &[("payment_intent", intent.as_str().expect("an intent"))]).await;
+    }
+
+    /// Returns an order whose money has arrived late, and whose refund is caught in a trap.
+    async fn late_refund(&self, moment: Moment) -> (Locked, Caught) {
+        let (late, intent) = self.overtaken().await;
+        let trap = self.stripe.trap_for(&late.order, Step::Refund, moment);
+        self.arrive(&intent).await;
+        (late, Drill::sprung(trap).await)
+    }
+
+    /// Makes a change while six payments are open, and then waits for the end of each.
+    ///
+    /// One card is in its challenge, and one bank has yet to send its late money. Two orders and two late payments are
+    /// being refunded: the provider has made one refund of each pair, and has not seen the other.
+    pub(super) async fn with_open_money(&mut self, change: impl AsyncFnOnce(&mut Drill)) {
+        let challenged = self.people.lock_one().await;
+        challenged.pay("tok_threeDSecure2Required");
+        until_redirected(&challenged).await;
+        let (in_transit, intent) = self.overtaken().await;
+        let (late_unseen, late_made) = tokio::join!(self.late_refund(Moment::Arrived), self.late_refund(Moment::Done));
+        let unseen = self.brought_to(Step::Refund, Moment::Arrived).await;
+        let made = self.brought_to(Step::Refund, Moment::Done).await;
+        for (locked, _) in [&late_unseen, &late_made, &unseen, &made] {
+            assert_ne!(locked.payment().await["status"], "refunded", "a refund has ended before the change");
+        }
+
+        change(self).await;
+
+        self.arrive(&intent).await;
+        self.decide(&challenged, "yes").await;
+        let [late_unseen, late_made, unseen, made] = [late_unseen, late_made, unseen, made].map(|(locked, caught)| {
+            caught.drop_answer();
+            locked
+        });
+        challenged.until("complete").await;
+        challenged.settled("captured").await;
+        // The refund keeps this sale out of the seller's next payout.
+        self.people.refund(&challenged.order).await;
+        for locked in [unseen, made, challenged] {
+            self.settled(&locked, Step::Refund).await;
+        }
+        for late in [in_transit, late_unseen, late_made] {
+            late.settled("refunded").await;
+            assert_eq!(late.shown().await["status"], "cancelled");
+            self.own.insert(late.order, Ending::TooLate);
+        }
+        self.load.wait_for(20).await;
+    }
+}
+
+async fn until_redirected(locked: &Locked) -> Value {
+    locked.payment_until("sent to the bank", |payment| payment["nextAction"]["url"].is_string()).await
+}
