@@ -31,8 +31,7 @@ pub struct RaiseArgs {
 
 /// Shows the cluster's version and the versions that the members support.
 pub async fn version(args: &VersionArgs) -> Result<(), Failure> {
-    let asked = Raise { to: None, dry_run: true };
-    let plan: RaisePlan = Operators::new(&args.reach)?.query("/cluster/raise", &asked).await?;
+    let plan = plan(&Operators::new(&args.reach)?, None).await?;
     if args.reach.json {
         say!("{}", json!(plan));
         return Ok(());
@@ -49,7 +48,7 @@ pub async fn version(args: &VersionArgs) -> Result<(), Failure> {
 /// Raises the version, unless a member does not support it.
 pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
-    let plan: RaisePlan = operators.query("/cluster/raise", &Raise { to: args.to, dry_run: true }).await?;
+    let plan = plan(&operators, args.to).await?;
     if !args.reach.json {
         say!("{}", builds(&plan));
         say!("plan:    from version {} to {}; there is no way back", plan.version, plan.to);
@@ -67,9 +66,21 @@ pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
         (false, true) => say!("Nothing was done: this was --dry-run."),
     }
     if let Some(index) = last_old_entry.filter(|_| !args.reach.json) {
-        say!("The old version ends with log entry {index}. `holdfast backup restore --until {index}` has that state.");
+        say!("The old version ends with log entry {index}.");
+        say!("From a store with a log archive, `holdfast backup restore --until {index}` restores that state.");
     }
     Ok(())
+}
+
+/// Returns the plan for a raise to `to`. During an upgrade, an old leader finds nothing to raise. The plan is then for
+/// the version of the newer members, so that its refusal names the leader's build.
+async fn plan(operators: &Operators, to: Option<Version>) -> Result<RaisePlan, Failure> {
+    let plan: RaisePlan = operators.query("/cluster/raise", &Raise { to, dry_run: true }).await?;
+    let newest = plan.members.iter().filter_map(|member| Some(member.build.as_ref()?.versions.max)).max();
+    match to.is_none() && plan.to <= plan.version && newest > Some(plan.version) {
+        true => operators.query("/cluster/raise", &Raise { to: newest, dry_run: true }).await,
+        false => Ok(plan),
+    }
 }
 
 fn builds(plan: &RaisePlan) -> Table {

@@ -7,7 +7,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use holdfast_ledger::version::Versions;
 use serde_json::Value;
 
-use crate::members::{ask, done, refused};
+use crate::members::{ask, done, id, refused};
 use crate::support::{Load, TestDir, WAIT, assert_verified, cluster, holdfast, holdfast_with, http, text};
 
 /// The newest version that this build knows, and the one that it can act as.
@@ -57,6 +57,10 @@ async fn rolling_upgrade_and_rollback_under_load() {
     exchange(&mut cluster, 1, true).await;
     let (_, response) = ask(&cluster, 0, &["raise", "--to", &NEXT.to_string(), "--dry-run"]);
     assert_eq!(response["error"]["code"], "too_old", "one node is old: {response}");
+    if cluster.wait_for_leader().await.expect("a leader") != 0 {
+        done(&cluster, 0, &["transfer", &id(&cluster, 0).await.to_string()]);
+    }
+    refused(&cluster, 0, &["raise"], "too_old");
     let early = ask_next(&cluster, 1).await;
     assert_eq!(early["code"], "version", "{early}");
     exchange(&mut cluster, 0, true).await;
