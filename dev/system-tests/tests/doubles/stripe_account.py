@@ -122,7 +122,8 @@ class Account:
 
     def new_id(self, kind: str) -> str:
         self.made += 1
-        return f"{kind}_{int(self.now() * 1000):x}{self.made:06}"
+        # The letter keeps a run of digits shorter than a card number, which the shop would reject in a token.
+        return f"{kind}_{int(self.now() * 1000):x}n{self.made:06}"
 
     def intent(self, intent_id: str | None) -> Thing:
         if intent_id not in self.intents:
