@@ -71,7 +71,8 @@ fn show(report: &Report) {
     say!("{payments} payments of the ledger, {charges} charges of the provider; {under_way} in progress, not compared");
     let sums: Vec<_> =
         report.captured_minor.iter().map(|(currency, minor)| format!("{minor} minor units of {currency}")).collect();
-    say!("{captured} charges captured: {}", if sums.is_empty() { "nothing".to_string() } else { sums.join(", ") });
+    let kept = if sums.is_empty() { "nothing".to_string() } else { sums.join(", ") + " after their refunds" };
+    say!("{captured} charges captured: {kept}");
     for (currency, it) in &report.money.balances {
         let (captured, kept, returned, owed) = (it.captured_minor, it.kept_minor, it.returned_minor, it.owed_minor);
         say!(
