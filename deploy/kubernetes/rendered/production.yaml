@@ -50,7 +50,7 @@ data:
   trusted-proxies: 10.0.0.0/8
 kind: ConfigMap
 metadata:
-  name: settings-b6c6mckhhg
+  name: settings-gt58m5tc52
   namespace: holdfast
 ---
 apiVersion: v1
@@ -532,25 +532,25 @@ spec:
           valueFrom:
             configMapKeyRef:
               key: stripe-publishable-key
-              name: settings-b6c6mckhhg
+              name: settings-gt58m5tc52
               optional: true
         - name: HOLDFAST_HELP_ADDRESS
           valueFrom:
             configMapKeyRef:
               key: help-address
-              name: settings-b6c6mckhhg
+              name: settings-gt58m5tc52
               optional: true
         - name: HOLDFAST_TERMS_URL
           valueFrom:
             configMapKeyRef:
               key: terms-url
-              name: settings-b6c6mckhhg
+              name: settings-gt58m5tc52
               optional: true
         - name: HOLDFAST_PRIVACY_URL
           valueFrom:
             configMapKeyRef:
               key: privacy-url
-              name: settings-b6c6mckhhg
+              name: settings-gt58m5tc52
               optional: true
         - name: POD_NAME
           valueFrom:
