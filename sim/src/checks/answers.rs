@@ -111,7 +111,7 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
     };
     let depends_on_a_loss = |call: &Call| {
         let own = evidence.calls.iter().chain(&evidence.lost).filter(|other| other.client == call.client);
-        call.request.names().into_iter().chain(own.filter_map(account)).any(is_gone)
+        call.request.names().into_iter().chain(own.filter_map(account)).any(is_gone) || may_lack_account(evidence, call)
     };
     let is_allowed = |call: &Call, status: u16| {
         let is_other = matches!(call.request, Request::Other { .. }) && status < 500;
@@ -121,6 +121,16 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
     unexpected
         .map(|(call, answer)| format!("{:?} got the response {} {:?}", call.request, answer.status, answer.code))
         .collect()
+}
+
+/// Returns whether a call signs in to an account that a restore may have undone before its client has learned its id.
+/// The client then knows of it only by the rejection of a repeated sign-up, which that restore has undone too.
+fn may_lack_account(evidence: &Evidence, call: &Call) -> bool {
+    let Request::SignIn { email } = &call.request else { return false };
+    let is_sign_up = |other: &&Call| matches!(&other.request, Request::SignUp { email: own } if own == email);
+    !evidence.ended_lineages.is_empty()
+        && evidence.calls.iter().chain(&evidence.lost).any(|other| is_sign_up(&other))
+        && evidence.calls.iter().filter(is_sign_up).all(|sign_up| sign_up.answer.is_none())
 }
 
 /// Returns the ids of what clients may have seen and then lost: banned accounts, cancelled shows, tickets that went off

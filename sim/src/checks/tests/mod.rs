@@ -104,6 +104,17 @@ fn lost_results_that_return_are_seen() {
         run.calls.push(call(2, Request::ReadOrder { order: "o2".into() }, (120, 130), answer(404, 14, "o2")));
     };
     assert_eq!(objections(unknown), only("answers"), "that one was not lost");
+    let sign_in_after = |sign_up_stands: bool| {
+        objections(|run| {
+            restored(run);
+            let email = || "new@example.com".to_string();
+            let sign_up = call(7, Request::SignUp { email: email() }, (80, 90), answer(400, 14, ""));
+            if sign_up_stands { &mut run.calls } else { &mut run.lost }.push(sign_up);
+            run.calls.push(call(7, Request::SignIn { email: email() }, (120, 130), answer(400, 14, "")));
+        })
+    };
+    assert_eq!(sign_in_after(false), BTreeSet::new());
+    assert_eq!(sign_in_after(true), only("answers"));
 }
 
 #[test]
