@@ -1,57 +1,36 @@
 //! Payments that are unfinished while a drill changes the shop: refunds, challenges, and money that arrives late.
 
-use holdfast_cli::client::ApiRequest;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::{Drill, Ending};
+use crate::support::methods::{decide_at_bank, form_token};
 use crate::support::people::Locked;
 use crate::support::stripe::{Caught, Moment, Step};
 
-const METHODS: [&str; 2] = ["card", "ideal"];
-
 impl Drill {
-    /// Lets buyers pay by iDEAL, whose money can arrive after the lock has ended.
-    pub(super) async fn offer_bank_payments(&self) {
-        let request = ApiRequest::put("/api/operator/payment-methods", json!({ "methods": METHODS }));
-        self.people.as_operator(request).await.expect(200, "the methods").unwrap();
-    }
-
     /// Pays for a new ticket in euros with a confirmation token, as the checkout does. `choice` describes the token.
     pub(super) async fn pay_by_form(&self, choice: &[(&str, &str)]) -> Locked {
         let ticket = self.people.sell(json!({ "title": "Seat", "price": 20, "currency": "EUR" })).await;
         let locked = self.people.lock(ticket.body["id"].as_str().expect("a ticket")).await;
-        let allowed = METHODS.join(",");
-        let token = self.stripe.control("token", &[choice, &[("allowed", &allowed)]].concat()).await;
-        locked.pay(token["id"].as_str().expect("a token"));
+        locked.pay(&form_token(&self.stripe.behind, choice).await);
         locked
     }
 
-    /// Waits until the buyer is sent to their bank, which then gives this result: `yes`, `no` or `slow`.
-    async fn decide(&self, locked: &Locked, result: &str) {
-        let payment = until_redirected(locked).await;
-        let intent = payment["intentId"].as_str().expect("an intent");
-        self.stripe.control("agree", &[("payment_intent", intent), ("says", result)]).await;
-    }
-
     /// Returns an order that has lost its ticket to another buyer while its bank is still processing the payment.
-    async fn overtaken(&self) -> (Locked, Value) {
+    async fn overtaken(&self) -> (Locked, String) {
         let late = self.pay_by_form(&[("type", "ideal")]).await;
-        self.decide(&late, "slow").await;
+        let intent = until_redirected(&late).await;
+        decide_at_bank(&self.stripe.behind, &intent, "slow").await;
         self.people.release(&late.order).await;
         self.people.lock(&late.ticket).await;
-        let intent = late.payment().await["intentId"].clone();
         (late, intent)
-    }
-
-    async fn arrive(&self, intent: &Value) {
-        self.stripe.control("agree", &[("payment_intent", intent.as_str().expect("an intent"))]).await;
     }
 
     /// Returns an order whose money has arrived late, and whose refund is caught in a trap.
     async fn late_refund(&self, moment: Moment) -> (Locked, Caught) {
         let (late, intent) = self.overtaken().await;
         let trap = self.stripe.trap_for(&late.order, Step::Refund, moment);
-        self.arrive(&intent).await;
+        decide_at_bank(&self.stripe.behind, &intent, "yes").await;
         (late, Drill::sprung(trap).await)
     }
 
@@ -73,8 +52,8 @@ impl Drill {
 
         change(self).await;
 
-        self.arrive(&intent).await;
-        self.decide(&challenged, "yes").await;
+        decide_at_bank(&self.stripe.behind, &intent, "yes").await;
+        decide_at_bank(&self.stripe.behind, &until_redirected(&challenged).await, "yes").await;
         let [late_unseen, late_made, unseen, made] = [late_unseen, late_made, unseen, made].map(|(locked, caught)| {
             caught.drop_answer();
             locked
@@ -95,6 +74,8 @@ impl Drill {
     }
 }
 
-async fn until_redirected(locked: &Locked) -> Value {
-    locked.payment_until("sent to the bank", |payment| payment["nextAction"]["url"].is_string()).await
+/// Waits until the buyer is sent to their bank, and returns the payment's intent.
+async fn until_redirected(locked: &Locked) -> String {
+    let payment = locked.payment_until("sent to the bank", |payment| payment["nextAction"]["url"].is_string()).await;
+    payment["intentId"].as_str().expect("an intent").to_string()
 }

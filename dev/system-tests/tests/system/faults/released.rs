@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use super::{Drill, Setting, USUAL};
 use crate::members::done;
+use crate::support::methods::offer_methods;
 use crate::support::people::PRICE_MINOR;
 use crate::support::shop::reconcile;
 use crate::support::stripe::{Moment, Step};
@@ -93,10 +94,14 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
     drill.stripe.control("fault", &[("endpoint", "transfer"), ("hold", "1")]).await;
     drill.request_payout().await;
     until("the transfer is in flight", async || drill.stripe.control("held", &[]).await["held"] == true).await;
-    drill.offer_bank_payments().await;
+    offer_methods(&drill.people).await;
     // Release 0.5.0 gives this challenge no URL, so its buyer cannot finish it.
     let stuck = drill.pay_by_form(&[("type", "card"), ("card", "pm_card_threeDSecure2Required")]).await;
-    stuck.payment_until("begun", |payment| payment["intentId"].is_string()).await;
+    let payment = stuck.payment_until("begun", |payment| payment["intentId"].is_string()).await;
+    let is_challenged = |intent: &Value| intent["id"] == payment["intentId"] && intent["status"] == "requires_action";
+    let books = async || drill.stripe.control("books", &[]).await;
+    until("the challenge is open", async || books().await["intents"].as_array().unwrap().iter().any(is_challenged))
+        .await;
 
     std::fs::remove_file(&installed).expect("removed");
     symlink(program(), &installed).expect("a link");
@@ -109,6 +114,9 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
     let balance = drill.balance().await;
     assert!(!balance["requested"].is_null(), "the payout still waits: {balance}");
     drill.stripe.control("release", &[]).await;
+    // The transfer's backoff has grown for as long as the upgrade took. A restarted service retries at once.
+    drill.deployment.payments[0].stop();
+    drill.deployment.payments[0].restart().await.expect("it starts");
     drill.until_paid_out(2).await;
     drill.request_payout().await;
     drill.until_paid_out(3).await;

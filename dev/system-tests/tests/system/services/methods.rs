@@ -4,33 +4,27 @@ use holdfast_cli::client::ApiRequest;
 use serde_json::{Value, json};
 
 use super::{Shop, intent_of, until};
+use crate::support::methods::{decide_at_bank, form_token, offer_methods};
 use crate::support::people::Locked;
 use crate::support::stand_in::StandIn;
 use crate::support::{TestDir, holdfast_beside, text};
 
-const METHODS: [&str; 4] = ["card", "paypal", "ideal", "bizum"];
-
 impl Shop {
     async fn with_methods() -> Shop {
         let shop = Shop::open().await;
-        let ask = ApiRequest::put("/api/operator/payment-methods", json!({ "methods": METHODS }));
-        shop.people.as_operator(ask).await.expect(200, "the methods").expect("set");
+        offer_methods(&shop.people).await;
         shop
     }
 
     /// Pays as the form does, and returns the intent once it waits for the buyer.
     async fn begin(&self, locked: &Locked, method: &str) -> String {
-        let token = self.stripe.control("token", &[("type", method), ("allowed", &METHODS.join(","))]).await;
-        let reply = locked.pay(token["id"].as_str().unwrap()).await.unwrap();
+        let token = form_token(&self.stripe.url, &[("type", method)]).await;
+        let reply = locked.pay(&token).await.unwrap();
         assert_eq!(reply.status, 202, "{reply:?}");
         let intent = intent_of(locked).await;
         let is_confirmation = |row: &Value| row["endpoint"] == "confirm" && row["target"] == *intent;
         until("it is confirmed", async || !self.requests(is_confirmation).await.is_empty()).await;
         intent
-    }
-
-    async fn at_bank(&self, intent: &str, says: &str) {
-        self.stripe.control("agree", &[("payment_intent", intent), ("says", says)]).await;
     }
 
     async fn count(&self, endpoint: &str) -> usize {
@@ -50,7 +44,7 @@ async fn only_a_method_that_holds_is_captured() {
         let locked = shop.lock("20", "EUR").await;
         let intent = shop.begin(&locked, method).await;
         locked.payment_until("it waits", |payment| payment["nextAction"]["url"].is_string() == has_page).await;
-        shop.at_bank(&intent, "yes").await;
+        decide_at_bank(&shop.stripe.url, &intent, "yes").await;
         locked.settled("captured").await;
         assert_eq!((&locked.shown().await["status"], shop.count("capture").await), (&json!("complete"), captures));
     }
@@ -74,9 +68,9 @@ async fn a_buyer_leaves_their_bank_and_pays_another_way() {
     );
     // An attempt that the bank is processing cannot be cancelled, and completes the order.
     let intent = shop.begin(&locked, "ideal").await;
-    shop.at_bank(&intent, "slow").await;
+    decide_at_bank(&shop.stripe.url, &intent, "slow").await;
     assert_eq!(shop.abandon(&locked).await, 202);
-    shop.at_bank(&intent, "yes").await;
+    decide_at_bank(&shop.stripe.url, &intent, "yes").await;
     locked.settled("captured").await;
     assert_eq!(shop.abandon(&locked).await, 409);
     let states: Vec<String> = shop.charges(&locked.order).await.into_iter().map(|(status, _)| status).collect();
@@ -100,7 +94,7 @@ async fn late_money_gets_free_tickets_or_one_full_refund() {
     for _ in 0..2 {
         let locked = shop.lock("20", "EUR").await;
         let intent = shop.begin(&locked, "ideal").await;
-        shop.at_bank(&intent, "slow").await;
+        decide_at_bank(&shop.stripe.url, &intent, "slow").await;
         late.push((locked, intent));
     }
     for (locked, _) in &late {
@@ -112,8 +106,8 @@ async fn late_money_gets_free_tickets_or_one_full_refund() {
     shop.people.lock(&unlucky.ticket).await;
     until("both buyers are told", async || mails_with("Your payment is still open") == 2).await;
     assert_eq!(shop.count("cancel").await, 0, "Stripe cancels no intent that is processing");
-    shop.at_bank(first, "yes").await;
-    shop.at_bank(second, "yes").await;
+    decide_at_bank(&shop.stripe.url, first, "yes").await;
+    decide_at_bank(&shop.stripe.url, second, "yes").await;
     lucky.until("complete").await;
     let refunded = unlucky.payment_until("refunded", |payment| payment["status"] == "refunded").await;
     assert_eq!((&refunded["refunded"], &unlucky.shown().await["status"]), (&json!(20), &json!("cancelled")));
@@ -128,7 +122,7 @@ async fn late_money_gets_free_tickets_or_one_full_refund() {
 async fn a_refund_of_a_bank_payment_waits_for_the_balance() {
     let shop = Shop::with_methods().await;
     let sold = shop.lock("20", "EUR").await;
-    shop.at_bank(&shop.begin(&sold, "ideal").await, "yes").await;
+    decide_at_bank(&shop.stripe.url, &shop.begin(&sold, "ideal").await, "yes").await;
     sold.settled("captured").await;
     shop.stripe.control("balance", &[("amount", "0")]).await;
     shop.people.refund(&sold.order).await;

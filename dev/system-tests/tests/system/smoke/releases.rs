@@ -254,7 +254,7 @@ async fn replay_and_raise(version: u8) {
     let before = sums().await;
     assert!(before.iter().any(|[.., refunded]| !refunded.is_null()), "{before:?}");
     assert_eq!(done(&cluster, 0, &["version"])["version"], version);
-    if done(&cluster, 0, &["version"])["version"] != Versions::SHIPPED.max {
+    if version != Versions::SHIPPED.max {
         done(&cluster, 0, &["raise"]);
     }
     assert_eq!(done(&cluster, 0, &["version"])["version"], Versions::SHIPPED.max);

@@ -5,6 +5,7 @@ mod directory;
 pub mod follower;
 pub mod gate;
 pub mod mail;
+pub mod methods;
 pub mod people;
 pub mod postfix;
 pub mod s3;
