@@ -70,7 +70,7 @@ unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCRE
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit tidy setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
-.PHONY: bench-payouts bench-drill bench-stadium bench-crowd
+.PHONY: bench-payouts bench-drill bench-stadium bench-crowd bench-large
 
 run: INCREMENTAL :=
 run: tools-run build
@@ -271,6 +271,10 @@ bench-orders: bench-build
 bench-stadium: bench-build
 	"$(RELEASE)/holdfast-bench" stadium --holdfast "$(MEASURED)" --nats-server "$(CARGO_TARGET_DIR)/tools/nats-server" \
 		$(if $(SEATS),--seats $(SEATS),$(WRITE))
+
+# Ten million tickets, and a million locks that expire at once. It needs 25 GB of free disk, so `make bench` leaves it out.
+bench-large: bench-build
+	"$(RELEASE)/holdfast-bench" aims --holdfast "$(MEASURED)" $(WRITE)
 
 # The daily run of payouts for 10,000 sellers, next to a sale. It uses the tests' build.
 bench-payouts: tools-check
