@@ -232,6 +232,10 @@ bugs! {
     /// A node that has retried a proposal reports a refusal that the key does not record, although its first attempt may
     /// still be carried out.
     RefuseThenDo = "refuse-then-do",
+    /// A voter that can open no connections campaigns as early as any other, and wins over those that are still open.
+    CampaignWithoutLinks = "campaign-without-links",
+    /// Reads and early rejections use the time of the last entry, however long ago that was.
+    ReadAtLastEntry = "read-at-last-entry",
 }
 
 impl fmt::Display for Bug {

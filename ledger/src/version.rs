@@ -274,6 +274,9 @@ features! {
     LateLimits = 10,
     /// If a recovered refund of a ticket leaves a part of its price, an operator decides about that part.
     RecoveredRemainders = 10,
+    /// A node reads the problems about lost events, the public certificate and replaced machines. This depends on its
+    /// build, not on the cluster.
+    LossProblems = 11,
 }
 
 impl Feature {
@@ -292,7 +295,7 @@ pub struct Versions {
 
 impl Versions {
     /// The versions of this build, as it is shipped.
-    pub const SHIPPED: Versions = Versions { min: 1, max: 10 };
+    pub const SHIPPED: Versions = Versions { min: 1, max: 11 };
 
     pub fn contains(&self, version: Version) -> bool {
         (self.min..=self.max).contains(&version)

@@ -76,6 +76,11 @@ pub(crate) fn reads_link_problems(peer: Versions) -> bool {
     reports_fitness(peer)
 }
 
+/// Returns whether a peer's build can read the problems about lost events, the public certificate and replaced machines.
+pub(crate) fn reads_loss_problems(peer: Versions) -> bool {
+    Feature::LossProblems.enabled(peer.max)
+}
+
 /// Returns a fault if the version `found` of `what` is not known.
 pub fn check(what: &str, found: Version, known: Versions) -> Result<(), StorageFault> {
     if known.contains(found) { Ok(()) } else { Err(StorageFault::Version { what: what.to_string(), found, known }) }

@@ -6,7 +6,9 @@ use holdfast_ledger::version::Versions;
 use serde::{Deserialize, Serialize};
 
 use crate::types::NodeId;
-use crate::version::{reads_link_problems, reads_result_problems, reads_shop_problems, reads_weak_members};
+use crate::version::{
+    reads_link_problems, reads_loss_problems, reads_result_problems, reads_shop_problems, reads_weak_members,
+};
 
 /// The kinds of problems. They are sent between nodes, so variants are only appended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -90,10 +92,16 @@ pub enum ProblemKind {
     LinkFails,
     /// The node keeps its old certificate, because it cannot use the one in its files.
     CertificateRejected,
+    /// The broker has lost or changed an event that a consumer may not have handled.
+    EventsLost,
+    /// The certificate of the shop's public address has less than a sixth of its lifetime left.
+    PublicCertificateExpires,
+    /// A machine that was replaced or removed runs again.
+    ReplacedMachineRuns,
 }
 
 impl ProblemKind {
-    pub const ALL: [ProblemKind; 39] = [
+    pub const ALL: [ProblemKind; 42] = [
         ProblemKind::DiskHangs,
         ProblemKind::SnapshotFails,
         ProblemKind::SecondCluster,
@@ -133,6 +141,9 @@ impl ProblemKind {
         ProblemKind::RefundsUncovered,
         ProblemKind::LinkFails,
         ProblemKind::CertificateRejected,
+        ProblemKind::EventsLost,
+        ProblemKind::PublicCertificateExpires,
+        ProblemKind::ReplacedMachineRuns,
     ];
 
     /// The last kind that release 0.3.0 can read.
@@ -141,6 +152,8 @@ impl ProblemKind {
     pub const LAST_OF_VERSION_8: ProblemKind = ProblemKind::PayoutsStopped;
     /// The last kind that release 0.5.0 can read.
     pub const LAST_OF_VERSION_9: ProblemKind = ProblemKind::RefundsUncovered;
+    /// The last kind that release 0.6.0 can read.
+    pub const LAST_OF_VERSION_10: ProblemKind = ProblemKind::CertificateRejected;
 
     /// Returns whether a build with these versions can read the kind.
     pub(super) fn is_known_to(self, peer: Versions) -> bool {
@@ -148,7 +161,8 @@ impl ProblemKind {
             || self <= ProblemKind::LAST_OF_VERSION_7 && reads_weak_members(peer)
             || self <= ProblemKind::LAST_OF_VERSION_8 && reads_shop_problems(peer)
             || self <= ProblemKind::LAST_OF_VERSION_9 && reads_result_problems(peer)
-            || reads_link_problems(peer)
+            || self <= ProblemKind::LAST_OF_VERSION_10 && reads_link_problems(peer)
+            || reads_loss_problems(peer)
     }
 
     /// Returns the known causes of this result. One of them is listed in its place, because it has the better advice.
@@ -205,6 +219,9 @@ impl ProblemKind {
             ProblemKind::RefundsUncovered => "refunds_uncovered",
             ProblemKind::LinkFails => "link_fails",
             ProblemKind::CertificateRejected => "certificate_rejected",
+            ProblemKind::EventsLost => "events_lost",
+            ProblemKind::PublicCertificateExpires => "public_certificate_expires",
+            ProblemKind::ReplacedMachineRuns => "replaced_machine_runs",
         }
     }
 }
@@ -243,6 +260,6 @@ mod tests {
     #[test]
     fn a_peer_gets_only_the_kinds_that_it_can_decode() {
         let known = |max| ProblemKind::ALL.iter().filter(|kind| kind.is_known_to(Versions { min: 1, max })).count();
-        assert_eq!([6, 7, 8, 9, 10].map(known), [5, 10, 27, 37, ProblemKind::ALL.len()]);
+        assert_eq!([6, 7, 8, 9, 10, 11].map(known), [5, 10, 27, 37, 39, ProblemKind::ALL.len()]);
     }
 }

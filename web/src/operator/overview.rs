@@ -59,7 +59,7 @@ impl OverviewPage {
             "lost_charges" => Some("/operator/payments#lost"),
             "payouts_stopped" | "refunds_uncovered" => Some("/operator/payouts"),
             "shows_suspended" => Some("/operator/payments#suspended"),
-            "broker_fails" | "emails_wait" => Some("/operator/outbox"),
+            "broker_fails" | "emails_wait" | "events_lost" => Some("/operator/outbox"),
             "member_down" | "member_flaps" | "voters_missing" | "link_fails" => Some("/operator/system"),
             _ => None,
         }

@@ -18,23 +18,34 @@ pub struct HealthView {
     /// The kinds that release 0.5.0 does not know.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     problems_of_version_10: Vec<Problem>,
+    /// The kinds that release 0.6.0 does not know.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    problems_of_version_11: Vec<Problem>,
     round_trip_ms: BTreeMap<u64, u64>,
 }
 
 impl From<Health> for HealthView {
     fn from(Health { problems, round_trip_ms }: Health) -> HealthView {
+        let (problems, problems_of_version_11): (Vec<_>, _) =
+            problems.into_iter().partition(|problem| problem.kind <= ProblemKind::LAST_OF_VERSION_10);
         let (problems, problems_of_version_10): (Vec<_>, _) =
             problems.into_iter().partition(|problem| problem.kind <= ProblemKind::LAST_OF_VERSION_9);
         let (problems, problems_of_version_9) =
             problems.into_iter().partition(|problem| problem.kind <= ProblemKind::LAST_OF_VERSION_8);
-        HealthView { problems, problems_of_version_9, problems_of_version_10, round_trip_ms }
+        HealthView { problems, problems_of_version_9, problems_of_version_10, problems_of_version_11, round_trip_ms }
     }
 }
 
 impl From<HealthView> for Health {
     fn from(view: HealthView) -> Health {
         Health {
-            problems: [view.problems, view.problems_of_version_9, view.problems_of_version_10].concat(),
+            problems: [
+                view.problems,
+                view.problems_of_version_9,
+                view.problems_of_version_10,
+                view.problems_of_version_11,
+            ]
+            .concat(),
             round_trip_ms: view.round_trip_ms,
         }
     }
@@ -70,6 +81,8 @@ mod tests {
         assert_eq!(older.problems.last().unwrap().kind, ProblemKind::PayoutsStopped);
         let of_version_9 = HealthView::from(health.clone()).problems_of_version_9;
         assert_eq!(of_version_9.last().unwrap().kind, ProblemKind::RefundsUncovered);
+        let of_version_10 = HealthView::from(health.clone()).problems_of_version_10;
+        assert_eq!(of_version_10.last().unwrap().kind, ProblemKind::CertificateRejected);
         assert_eq!(Health::from(serde_json::from_str::<HealthView>(&json).unwrap()), health);
     }
 }
