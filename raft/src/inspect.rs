@@ -175,6 +175,11 @@ impl Inspection {
         &self.state
     }
 
+    /// Returns the number of members that the stored state has.
+    pub fn members(&self) -> usize {
+        self.mark.membership.membership().nodes().count()
+    }
+
     /// Returns the last entry that this state has.
     pub fn applied(&self) -> u64 {
         self.mark.last_applied.map_or(0, |id| id.index())

@@ -29,7 +29,7 @@ const INTERVAL: Duration = Duration::from_millis(500);
 /// Interval between attempts to announce an address.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_millis(200);
 /// Length limit of an address, in bytes.
-const ADDRESS_BYTES_MAX: usize = 300;
+pub(super) const ADDRESS_BYTES_MAX: usize = 300;
 
 impl Node {
     /// Records the addresses of other members that have moved. This node passes them on.

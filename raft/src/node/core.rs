@@ -1,6 +1,6 @@
 //! The shared state of a node's tasks. It carries proposals and gets read indexes.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
@@ -17,7 +17,7 @@ use openraft_rt::Instant as _;
 use openraft_rt::WatchReceiver as _;
 
 use super::grants::Grants;
-use super::problem::{MisdirectedCall, Problem};
+use super::problem::{FormerCall, MisdirectedCall, Problem};
 use super::receive_snapshot::PartialSnapshot;
 use super::stalls::Stalls;
 use crate::clock::ClockGuard;
@@ -91,6 +91,7 @@ pub(crate) struct Core {
     pub(super) partial_snapshot: PartialSnapshot,
     /// The last call of another cluster that looks for one of its members at this address.
     pub(super) misdirected: Mutex<Option<MisdirectedCall>>,
+    pub(super) former_members: Mutex<BTreeMap<NodeId, FormerCall>>,
     pub(super) roster: Mutex<Roster>,
     pub(super) trials: Mutex<Trials>,
     /// The problems that the node's owner has reported.

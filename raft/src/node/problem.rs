@@ -94,14 +94,12 @@ pub enum ProblemKind {
     CertificateRejected,
     /// The broker has lost or changed an event that a consumer may not have handled.
     EventsLost,
-    /// The certificate of the shop's public address has less than a sixth of its lifetime left.
-    PublicCertificateExpires,
     /// A machine that was replaced or removed runs again.
     ReplacedMachineRuns,
 }
 
 impl ProblemKind {
-    pub const ALL: [ProblemKind; 42] = [
+    pub const ALL: [ProblemKind; 41] = [
         ProblemKind::DiskHangs,
         ProblemKind::SnapshotFails,
         ProblemKind::SecondCluster,
@@ -142,7 +140,6 @@ impl ProblemKind {
         ProblemKind::LinkFails,
         ProblemKind::CertificateRejected,
         ProblemKind::EventsLost,
-        ProblemKind::PublicCertificateExpires,
         ProblemKind::ReplacedMachineRuns,
     ];
 
@@ -220,7 +217,6 @@ impl ProblemKind {
             ProblemKind::LinkFails => "link_fails",
             ProblemKind::CertificateRejected => "certificate_rejected",
             ProblemKind::EventsLost => "events_lost",
-            ProblemKind::PublicCertificateExpires => "public_certificate_expires",
             ProblemKind::ReplacedMachineRuns => "replaced_machine_runs",
         }
     }
@@ -249,6 +245,15 @@ pub struct Health {
 pub(super) struct MisdirectedCall {
     pub cluster_id: u128,
     pub node_id: NodeId,
+    /// Its time by the monotonic clock, in milliseconds.
+    pub at_ms: u64,
+}
+
+/// The last call of a member that was removed.
+#[derive(Debug, Clone)]
+pub(super) struct FormerCall {
+    /// The address at which it listens for peers.
+    pub address: String,
     /// Its time by the monotonic clock, in milliseconds.
     pub at_ms: u64,
 }

@@ -89,6 +89,9 @@ impl Handler for Requests {
                 | method::SNAPSHOT_END
         );
         if !is_replication && core.has_removed(self.peer) {
+            if method == method::ADDRESSES {
+                core.note_former_member(self.peer, format::decode(&body).unwrap_or_default());
+            }
             return async { Err(PeerFailure::Removed) }.boxed();
         }
         match method {

@@ -121,6 +121,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         members: tokio::sync::Mutex::new(()),
         partial_snapshot: Default::default(),
         misdirected: Mutex::default(),
+        former_members: Mutex::default(),
         roster: Mutex::default(),
         trials: Mutex::default(),
         reported: Mutex::default(),

@@ -106,6 +106,20 @@ async fn a_member_is_removed_unless_the_quorum_needs_it() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_removed_member_is_named_while_it_runs_again() {
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let (leader, follower) = (cluster.leader().await, cluster.follower().await);
+    let (id, address) = (cluster.node(follower).status().node_id, cluster.node(follower).advertised_addr().to_string());
+    cluster.stop(follower).await;
+    cluster.node(leader).remove(id).await.unwrap();
+    cluster.restart(follower).await;
+    tokio::time::sleep(std::time::Duration::from_secs(60)).await;
+    assert_eq!(cluster.node(leader).running_former_members(), [(id, address)].into());
+    cluster.stop(follower).await;
+    until("it is no longer named", async || cluster.node(leader).running_former_members().is_empty()).await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_leader_that_is_removed_hands_leadership_over_first() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let leader = cluster.leader().await;
