@@ -9,6 +9,8 @@ use serde::Deserialize;
 use tokio::time::Instant;
 use utoipa::ToSchema;
 
+use crate::model::operator::go_live::ProviderWebhooksView;
+
 /// A restart of any part ends within this time.
 pub(super) const RESTART_MAX: Duration = Duration::from_secs(30);
 /// A service repeats the report of a failure every five seconds. One report counts for this long.
@@ -36,6 +38,8 @@ pub(super) struct Observations {
     pub waiting_after: Option<u64>,
     /// Whether any member had a problem at the last check.
     pub has_problems: bool,
+    /// The last report of the payments service on the provider's webhooks.
+    webhooks: Option<ProviderWebhooksView>,
 }
 
 impl Monitor {
@@ -51,6 +55,14 @@ impl Monitor {
     /// Records a service's report that a dependency fails.
     pub fn note_failure(&self, dependency: Dependency) {
         self.lock().failures.insert(dependency, Instant::now());
+    }
+
+    pub fn note_webhooks(&self, webhooks: ProviderWebhooksView) {
+        self.lock().webhooks = Some(webhooks);
+    }
+
+    pub fn webhooks(&self) -> Option<ProviderWebhooksView> {
+        self.lock().webhooks.clone()
     }
 
     pub(super) fn fails(&self, dependency: Dependency) -> bool {

@@ -48,6 +48,7 @@ fn facts(app: &App, state: &Ledger) -> Result<GoLiveView, StoreError> {
     Ok(GoLiveView {
         pays_out: state.payout_control()?.policy.enabled,
         payments_off: !settings.takes_payments,
+        provider_webhooks: app.monitor.webhooks(),
         organisers_without_profile,
         sellers: state.sellers()?.into(),
         provider: provider.into(),

@@ -15,6 +15,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::roles::ServiceCaller;
 use crate::model::operator::cluster::ProblemView;
+use crate::model::operator::go_live::ProviderWebhooksView;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
@@ -26,6 +27,8 @@ struct FailureReport {
     failing: Vec<Dependency>,
     /// The random id of the calling process, if it could do the service's work alone. It then counts as a spare.
     ready_instance: Option<u32>,
+    /// From a payments service that takes the provider's webhooks.
+    webhooks: Option<ProviderWebhooksView>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -47,7 +50,10 @@ pub async fn report_failures(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
-    let FailureReport { failing, ready_instance } = body.parse()?;
+    let FailureReport { failing, ready_instance, webhooks } = body.parse()?;
+    if let Some(webhooks) = webhooks.filter(|_| service == Service::Payments) {
+        app.monitor.note_webhooks(webhooks);
+    }
     if let Some(id) = ready_instance {
         app.node.note_ready_instance(service, id);
     }

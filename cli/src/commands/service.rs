@@ -7,14 +7,17 @@ use std::time::Duration;
 
 use axum::Router;
 use clap::Args;
+use holdfast_api::model::operator::go_live::ProviderWebhooksView;
 use holdfast_api::server;
 use holdfast_events::broker::SharedBroker;
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Actor, Service, Submitted};
 use holdfast_ledger::query;
 use holdfast_raft::node::{Consistency, Node};
 use holdfast_services::client::{OverHttp, Signed, Timeouts};
 use holdfast_services::health::Readiness;
 use holdfast_services::key::{ServiceKey, service_name};
+use holdfast_services::payments::webhook::Webhooks;
 use holdfast_services::system_clock;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
@@ -122,8 +125,13 @@ pub async fn watch_nats(broker: SharedBroker, readiness: Readiness) {
 }
 
 /// Reports the dependencies that are `failing` to the cluster, for its list of problems. Without any, this instance
-/// counts as a spare, once it `is_tried`. Never returns.
-pub async fn report_failures(api: Signed, failing: impl Fn() -> Vec<&'static str>, is_tried: impl Fn() -> bool) {
+/// counts as a spare, once it `is_tried`. The report also has the arrivals at `webhooks`. Never returns.
+pub async fn report_failures(
+    api: Signed,
+    failing: impl Fn() -> Vec<&'static str>,
+    is_tried: impl Fn() -> bool,
+    webhooks: Option<Webhooks>,
+) {
     let instance: u32 = rand::random();
     loop {
         tokio::time::sleep(REPORT_INTERVAL).await;
@@ -131,7 +139,11 @@ pub async fn report_failures(api: Signed, failing: impl Fn() -> Vec<&'static str
         let ready_instance = (failing.is_empty() && is_tried()).then_some(instance);
         failing.retain(|dependency| *dependency != "api");
         if ready_instance.is_some() || !failing.is_empty() {
-            let report = json!({ "failing": failing, "readyInstance": ready_instance });
+            let webhooks = webhooks.as_ref().map(Webhooks::arrivals).map(|arrivals| ProviderWebhooksView {
+                last_valid_at: arrivals.last_valid_ms.map(rfc3339),
+                rejected_since: arrivals.rejected_since,
+            });
+            let report = json!({ "failing": failing, "readyInstance": ready_instance, "webhooks": webhooks });
             // A cluster that cannot be reached notices the silence.
             let _ = api.post::<Value>("/api/services/problems", &report).await;
         }

@@ -98,6 +98,26 @@ impl Inbox {
     }
 }
 
+/// The webhooks that have arrived, from which an operator can tell whether the signing secret is right.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Arrivals {
+    /// The time of the last one with a valid signature, in milliseconds since the Unix epoch. `None`: none has come.
+    pub last_valid_ms: Option<u64>,
+    /// The number of later ones whose signature was wrong.
+    pub rejected_since: u32,
+}
+
+impl Arrivals {
+    fn note(&mut self, checked: Result<(), Unsigned>, now_ms: u64) {
+        match checked {
+            Ok(()) => *self = Arrivals { last_valid_ms: Some(now_ms), rejected_since: 0 },
+            Err(Unsigned::Forged) => self.rejected_since = self.rejected_since.saturating_add(1),
+            // Such a request says nothing about the secret.
+            Err(Unsigned::Malformed | Unsigned::Stale) => {}
+        }
+    }
+}
+
 /// The endpoint.
 #[derive(Clone)]
 pub struct Webhooks(Arc<Shared>);
@@ -108,6 +128,7 @@ struct Shared {
     secret: Vec<u8>,
     clock: WallClock,
     inbox: Mutex<Inbox>,
+    arrivals: Mutex<Arrivals>,
 }
 
 #[derive(Deserialize)]
@@ -145,7 +166,12 @@ impl Webhooks {
     /// Makes the endpoint. The provider signs with `secret`. Without an `account`, charges with refunds and disputes
     /// are not checked.
     pub fn new(saga: Saga, account: Option<Account>, secret: &[u8], clock: WallClock) -> Webhooks {
-        Webhooks(Arc::new(Shared { saga, account, secret: secret.to_vec(), clock, inbox: Mutex::default() }))
+        let secret = secret.to_vec();
+        Webhooks(Arc::new(Shared { saga, account, secret, clock, inbox: Mutex::default(), arrivals: Mutex::default() }))
+    }
+
+    pub fn arrivals(&self) -> Arrivals {
+        *self.0.arrivals.lock().expect("no panic while arrivals are noted")
     }
 
     /// Returns the route `POST /webhooks/stripe`.
@@ -173,7 +199,10 @@ fn responses(status: StatusCode) -> metrics::Counter {
 
 async fn handle(shared: &Shared, headers: &HeaderMap, body: &[u8]) -> (StatusCode, String) {
     let header = headers.get("stripe-signature").and_then(|value| value.to_str().ok()).unwrap_or_default();
-    if let Err(unsigned) = check_signature(&shared.secret, header, body, (shared.clock)() / 1_000) {
+    let now_ms = (shared.clock)();
+    let checked = check_signature(&shared.secret, header, body, now_ms / 1_000);
+    shared.arrivals.lock().expect("no panic while arrivals are noted").note(checked, now_ms);
+    if let Err(unsigned) = checked {
         warn!(%unsigned, "a webhook was rejected");
         return (StatusCode::BAD_REQUEST, unsigned.to_string());
     }
@@ -244,6 +273,14 @@ mod tests {
             assert_eq!(check_signature(secret, &both, b"{}", 1_000), Ok(()));
         }
         assert_eq!(check_signature(b"whsec_old", &new, b"{}", 1_000), Err(Unsigned::Forged), "the time is over");
+    }
+
+    #[test]
+    fn wrong_signatures_are_counted_since_the_last_valid_one() {
+        let mut arrivals = Arrivals::default();
+        let results = [Err(Unsigned::Forged), Ok(()), Err(Unsigned::Malformed), Err(Unsigned::Forged)];
+        (1..).zip(results).for_each(|(now_ms, checked)| arrivals.note(checked, now_ms));
+        assert_eq!(arrivals, Arrivals { last_valid_ms: Some(2), rejected_since: 1 });
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::go_live::GoLiveView;
+use holdfast_api::model::operator::go_live::{GoLiveView, ProviderWebhooksView};
 use holdfast_api::model::organisers::SellersName;
 use http::Uri;
 use serde_json::json;
@@ -56,6 +56,17 @@ fn provider(facts: &GoLiveView) -> (bool, String) {
         "stripe_live" => (true, "Stripe, with a live key.".into()),
         "stripe_test" => (false, "Stripe. It has made no charge with a live key yet.".into()),
         _ => (false, "The sandbox. Nobody is charged.".into()),
+    }
+}
+
+fn webhooks(seen: &ProviderWebhooksView) -> (bool, String) {
+    let last = match &seen.last_valid_at {
+        Some(time) => format!("The last valid one came on {}.", time.full()),
+        None => "No valid one has come since the payments service was started.".into(),
+    };
+    match seen.rejected_since {
+        0 => (true, last),
+        count => (false, format!("{last} Rejected since then for a wrong signature: {count}.")),
     }
 }
 
@@ -114,7 +125,7 @@ fn nodes(cluster: &Cluster) -> (bool, String) {
 pub async fn checks(visit: &Visit, cluster: &Cluster) -> Vec<Check> {
     let facts = visit.api.local().get("/api/operator/go-live").uncounted().json::<GoLiveView>().await;
     let Ok(facts) = facts else { return Vec::new() };
-    vec![
+    let mut checks = vec![
         Check::new("sellers", "Who may sell", sellers(&facts)),
         Check::new("provider", "Payments", provider(&facts)),
         Check::new("mail", "Mail server", mail_server(&facts)),
@@ -122,7 +133,9 @@ pub async fn checks(visit: &Visit, cluster: &Cluster) -> Vec<Check> {
         Check::new("receipts", "Receipts", receipts(&facts)),
         Check::new("backups", "Backups", backups(&facts)),
         Check::new("nodes", "Nodes", nodes(cluster)),
-    ]
+    ];
+    checks.extend(facts.provider_webhooks.map(|seen| Check::new("webhooks", "Stripe’s webhooks", webhooks(&seen))));
+    checks
 }
 
 #[derive(Template)]
@@ -169,6 +182,15 @@ mod tests {
     fn a_shop_without_payments_needs_no_provider() {
         assert!(!provider(&facts(json!({}))).0);
         assert!(provider(&facts(json!({"paymentsOff": true}))).0);
+    }
+
+    #[test]
+    fn rejected_webhooks_are_to_do_until_a_valid_one_comes() {
+        let line = |seen| webhooks(&facts(json!({"providerWebhooks": seen})).provider_webhooks.unwrap());
+        let (is_ready, state) = line(json!({"rejectedSince": 477}));
+        assert!(!is_ready && state.contains("No valid one") && state.contains("477"), "{state}");
+        let (is_ready, state) = line(json!({"lastValidAt": "2026-01-01T00:00:00.000Z", "rejectedSince": 0}));
+        assert!(is_ready && state.contains("2026"), "{state}");
     }
 
     #[test]

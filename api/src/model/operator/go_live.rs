@@ -35,6 +35,22 @@ pub struct GoLiveView {
     /// Whether the node runs with `--payments none`, for a shop whose customers pay in another system.
     #[serde(default)]
     pub payments_off: bool,
+    /// Absent unless a payments service that takes webhooks reports to this node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub provider_webhooks: Option<ProviderWebhooksView>,
+}
+
+/// The webhooks that an instance of the payments service has got from the provider since its start.
+#[derive(Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = ProviderWebhooks)]
+#[serde(rename_all = "camelCase")]
+pub struct ProviderWebhooksView {
+    /// The time of the last one with a valid signature. Absent if none has come.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub last_valid_at: Option<Rfc3339>,
+    /// The number of later ones whose signature was wrong. Anybody can send those.
+    pub rejected_since: u32,
 }
 
 /// A test of the mail server.

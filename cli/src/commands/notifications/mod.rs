@@ -131,7 +131,12 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     let watching = [
         tokio::spawn(watch_api(api.clone(), readiness.clone())),
         tokio::spawn(service::watch_nats(broker.clone(), readiness.clone())),
-        tokio::spawn(service::report_failures(api.clone(), move || readiness.missing(), move || *is_tried.borrow())),
+        tokio::spawn(service::report_failures(
+            api.clone(),
+            move || readiness.missing(),
+            move || *is_tried.borrow(),
+            None,
+        )),
     ];
     let usual = RetrySettings::default();
     let retry_settings = RetrySettings { ack_wait: args.ack_wait.map_or(usual.ack_wait, Duration::from_secs), ..usual };

@@ -77,11 +77,12 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
     let watch = AccountWatch { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone(), has_webhooks };
     let (account, watching_account) = watch.start();
     let captures = FailedCaptures { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone() };
+    let webhooks = webhook_secret
+        .filter(|_| has_webhooks)
+        .map(|secret| Webhooks::new(saga.clone(), Some(account.clone()), secret.as_bytes(), system_clock()));
     let served = match args.listen.map(|typed| typed.resolve("--listen")).transpose()? {
         Some(address) => {
-            let webhooks = webhook_secret
-                .map(|secret| Webhooks::new(saga.clone(), Some(account.clone()), secret.as_bytes(), system_clock()));
-            let routes = routes(&opened, webhooks, readiness.clone());
+            let routes = routes(&opened, webhooks.clone(), readiness.clone());
             Some(listen(address, routes, stopping.clone()).await?)
         }
         None => {
@@ -91,7 +92,12 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
     };
     let (reported, stripe) = ([readiness.clone(), of_broker.clone()], opened.stripe.clone());
     let mut watching = vec![
-        tokio::spawn(service::report_failures(api.clone(), move || failing(&reported, stripe.as_deref()), || true)),
+        tokio::spawn(service::report_failures(
+            api.clone(),
+            move || failing(&reported, stripe.as_deref()),
+            || true,
+            webhooks,
+        )),
         tokio::spawn(watch_api(saga.clone(), readiness)),
         tokio::spawn(watching_account),
         tokio::spawn(captures.run()),

@@ -136,6 +136,8 @@ sell_a_ticket() {
     done
     # A node would respond with 404. The payments service rejects a webhook that has no signature.
     [ "$(curl -s -o /dev/null -w '%{http_code}' -d '{}' "https://$DOMAIN/webhooks/stripe")" = 400 ]
+    curl -s -H 'Stripe-Signature: t=1,v1=00' -d '{}' "https://$DOMAIN/webhooks/stripe"
+    eventually checklist_has '"rejectedSince":[1-9]'
     [ "$(curl -s -o /dev/null -w '%{redirect_url}' "http://$DOMAIN/shows/$show")" = "https://$DOMAIN/shows/$show" ]
     passes_challenge
 }
