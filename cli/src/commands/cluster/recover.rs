@@ -5,8 +5,10 @@
 //! that term the one with the highest index. This is Raft's up-to-date rule for elections. Other directories that can
 //! still be read are compared first, and so is the log archive.
 //!
-//! An entry that cannot be applied is given up only with `--end-before`, and never if another directory applies it.
+//! An entry that cannot be applied is given up only with `--end-before`, and never if another directory applies it
+//! or the archive has it.
 
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -68,36 +70,63 @@ fn former_cluster(data: &Path) -> Result<Option<String>, Failure> {
     Ok(member.map(|(_, member_id)| format!("{:032x}", member_id.cluster_id)))
 }
 
-/// Returns a sentence for the operator if a restore from the store would get beyond the entry `last`.
-async fn archive_ahead(place: &str, data: &Path, last: LogIdRecord) -> Result<Option<String>, Failure> {
-    let Some(cluster) = former_cluster(data)? else { return Ok(None) };
-    let store = Store::open(place, false).await?;
-    let end = Archive { store: &store, catalog: &Catalog::read(&store).await?, cluster: &cluster }.end().await?;
-    Ok(end.filter(|(archived, _)| *archived > last).map(|(archived, time_ms)| {
+/// The last entry that a restore from a store would reach. The archive has only entries that a leader has applied.
+struct Archived<'a> {
+    place: &'a str,
+    end: LogIdRecord,
+    time_ms: u64,
+}
+
+impl<'a> Archived<'a> {
+    async fn read(place: &'a str, cluster: &str) -> Result<Option<Archived<'a>>, Failure> {
+        let store = Store::open(place, false).await?;
+        let end = Archive { store: &store, catalog: &Catalog::read(&store).await?, cluster }.end().await?;
+        Ok(end.map(|(end, time_ms)| Archived { place, end, time_ms }))
+    }
+
+    fn describe(&self) -> String {
+        let (place, end, time) = (self.place, named(self.end), time(self.time_ms));
         format!(
-            "The archive in {place} is ahead of this node: it reaches {}, of {}. `holdfast backup restore --from {place}` \
-             loses less.",
-            named(archived),
-            time(time_ms)
+            "The archive in {place} is ahead of this node: it reaches {end}, of {time}. `holdfast backup restore --from \
+             {place}` loses less."
         )
-    }))
+    }
+}
+
+/// Reads the directories of `--other`. Logs of different clusters cannot be compared, and `data` itself is left out.
+async fn read_others<'a>(paths: &'a [PathBuf], data: &Path) -> Result<Vec<Other<'a>>, Failure> {
+    let inode = |path: &Path| std::fs::metadata(path).ok().map(|found| (found.dev(), found.ino()));
+    let mut others = Vec::new();
+    for path in paths.iter().filter(|path| inode(path) != inode(data)) {
+        let (_, remains) = offline::remains(path).await?;
+        let [theirs, own] = [former_cluster(path)?, former_cluster(data)?];
+        if theirs != own {
+            let [theirs, own] = [theirs, own].map(|id| id.map_or("no cluster".into(), |id| format!("cluster {id}")));
+            let (path, data) = (path.display(), data.display());
+            let message = format!(
+                "nothing was done: --other {path} belongs to {theirs}, and {data} to {own}. Name only members of one \
+                 cluster. A restore or a recovery begins a new one"
+            );
+            return Err(Failure::refused(ErrorCode::OtherCluster, message));
+        }
+        others.push((path.as_path(), remains));
+    }
+    Ok(others)
 }
 
 pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
     let (reading, remains) = offline::remains(&args.data).await?;
-    let mut others = Vec::new();
-    for other in &args.other {
-        others.push((other.as_path(), offline::remains(other).await?.1));
-    }
-    let ahead = match &args.backup_to {
-        Some(place) => archive_ahead(place, &args.data, remains.last_kept()).await?,
-        None => None,
+    let others = read_others(&args.other, &args.data).await?;
+    let archived = match (&args.backup_to, former_cluster(&args.data)?) {
+        (Some(place), Some(cluster)) => Archived::read(place, &cluster).await?,
+        _ => None,
     };
+    let ahead = archived.as_ref().filter(|archived| archived.end > remains.last_kept()).map(Archived::describe);
     if !args.json {
         print_comparison(args, &remains, farthest(&others), ahead.as_deref());
     }
     check_farthest(&remains, &others)?;
-    check_cut(&args.data, &remains, &others, args.end_before)?;
+    check_cut(&args.data, &remains, &others, archived.as_ref(), args.end_before)?;
     if !args.yes_lose_what_is_missing {
         let message = "nothing was done: add --yes-lose-what-is-missing if no quorum will ever come back";
         let message = ahead.map_or(message.to_string(), |ahead| format!("{message}. {ahead}"));
@@ -156,8 +185,14 @@ fn check_farthest(remains: &Remains, others: &[Other]) -> Result<(), Failure> {
     Err(Failure::refused(ErrorCode::AnotherIsFarther, message))
 }
 
-/// Accepts `end_before` if it is exactly the entry that must be given up, and no other directory applies that entry.
-fn check_cut(data: &Path, remains: &Remains, others: &[Other], end_before: Option<u64>) -> Result<(), Failure> {
+/// Accepts `end_before` if it is exactly the entry that must be given up, and nobody is known to have applied it.
+fn check_cut(
+    data: &Path,
+    remains: &Remains,
+    others: &[Other],
+    archived: Option<&Archived>,
+    end_before: Option<u64>,
+) -> Result<(), Failure> {
     let cause = match &remains.obstacle {
         Some(Obstacle { entry: None, fault }) => return Err(offline::failure(data, fault)),
         Some(Obstacle { fault, .. }) => fault.to_string(),
@@ -175,13 +210,20 @@ fn check_cut(data: &Path, remains: &Remains, others: &[Other], end_before: Optio
         );
         return Err(Failure::refused(ErrorCode::EntryApplies, message));
     }
+    if let Some(Archived { place, .. }) = archived.filter(|it| it.end.term >= cut.term && it.end.index >= cut.index) {
+        let message = format!(
+            "{fails}, but the archive in {place} has it, so it may have been acknowledged: run this with a build that \
+             applies it, such as the last leader's"
+        );
+        return Err(Failure::refused(ErrorCode::EntryApplies, message));
+    }
     if end_before == Some(cut.index) {
         return Ok(());
     }
     let message = format!(
         "{fails}. Add --end-before {} to give it up, with all later entries. WARNING: do that only if every node has \
-         stopped at this entry, and name their directories with --other. If any node has applied it, acknowledged \
-         sales are lost",
+         stopped at this entry, and name their directories with --other and the store with --backup-to. A node \
+         forgets in a crash what it has applied, and if any has applied this entry, acknowledged sales are lost",
         cut.index
     );
     Err(Failure::refused(ErrorCode::EntryFails, message))
@@ -236,6 +278,9 @@ fn print_result(args: &RecoverArgs, founded: &NewCluster, last: LogIdRecord, is_
         "It is the only voter of the new cluster {cluster}, lineage {lineage}. Start it, and let empty nodes join it."
     );
     say!("Never start the other members on their old data directories: they belong to the old cluster.");
+    say!(
+        "If those are back with a quorum after all, do not start this node: `holdfast cluster rejoin` returns it to them."
+    );
     if let Some(saved) = saved {
         say!("`holdfast log show --data {saved}` shows the entries that were given up.");
         say!("The same command would stop the new cluster too, until its build is corrected.");
@@ -268,7 +313,7 @@ mod tests {
     }
 
     fn cut(remains: Remains, other: Remains, end_before: Option<u64>) -> Result<(), Failure> {
-        check_cut(Path::new("here"), &remains, &[(Path::new("there"), other)], end_before)
+        check_cut(Path::new("here"), &remains, &[(Path::new("there"), other)], None, end_before)
     }
 
     #[test]
@@ -288,6 +333,19 @@ mod tests {
         assert_eq!(cut(stuck(), stuck(), Some(50)), Ok(()));
         assert_eq!(cut(sound(at(3, 52)), stuck(), Some(50)).unwrap_err().code, ErrorCode::EntryApplies);
         assert_eq!(cut(sound(at(3, 52)), stuck(), None), Ok(()));
+    }
+
+    #[test]
+    fn an_entry_that_the_archive_has_is_never_given_up() {
+        let cut = |end, end_before| {
+            let archived = Archived { place: "/store", end, time_ms: 0 };
+            check_cut(Path::new("here"), &stuck(), &[], Some(&archived), end_before)
+        };
+        for end_before in [None, Some(50)] {
+            let failure = cut(at(3, 50), end_before).unwrap_err();
+            assert!(failure.code == ErrorCode::EntryApplies && !failure.message.contains("--end-before"), "{failure}");
+        }
+        assert_eq!(cut(at(3, 49), Some(50)), Ok(()));
     }
 
     #[test]
