@@ -72,7 +72,7 @@ impl App {
     }
 
     /// Takes the settings from this node's state. A node that is stopping keeps those that it has.
-    pub(crate) fn refresh_shop(&self) {
+    pub fn refresh_shop(&self) {
         let Ok((stored, index)) = self.node.read_now(|state| Ok((state.shop_settings()?, state.meta().index))) else {
             return;
         };

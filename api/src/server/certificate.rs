@@ -27,6 +27,33 @@ pub struct CertificateFiles {
     pub key: PathBuf,
 }
 
+/// The period in which a certificate is valid, in seconds since the Unix epoch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Validity {
+    pub not_before_s: u64,
+    pub not_after_s: u64,
+}
+
+impl Validity {
+    /// Reads the period of the first certificate in a PEM file.
+    pub fn read(path: &Path) -> Result<Validity, String> {
+        let first = CertificateDer::from_pem_file(path).map_err(|error| error.to_string());
+        first.and_then(|first| Validity::of(&first)).map_err(|error| format!("{}: {error}", path.display()))
+    }
+
+    fn of(certificate: &[u8]) -> Result<Validity, String> {
+        let (_, parsed) = x509_parser::parse_x509_certificate(certificate).map_err(|error| error.to_string())?;
+        let period = [parsed.validity().not_before, parsed.validity().not_after];
+        let [not_before_s, not_after_s] = period.map(|time| u64::try_from(time.timestamp()).unwrap_or_default());
+        Ok(Validity { not_before_s, not_after_s })
+    }
+
+    /// Returns whether less than a sixth of the period is left. ACME clients renew a certificate long before that.
+    pub fn is_overdue(self, now_s: u64) -> bool {
+        now_s + self.not_after_s.saturating_sub(self.not_before_s) / 6 > self.not_after_s
+    }
+}
+
 /// The public listener's certificate. Clones share it.
 #[derive(Clone)]
 pub struct Certificate(Arc<Shared>);
@@ -38,7 +65,7 @@ struct Shared {
 
 struct Loaded {
     config: Arc<ServerConfig>,
-    not_after_s: u64,
+    validity: Validity,
     stamps: FileStamps,
 }
 
@@ -87,7 +114,11 @@ impl Certificate {
 
     /// Returns the end of the certificate's validity, in seconds since the Unix epoch.
     pub fn not_after_s(&self) -> u64 {
-        self.loaded().not_after_s
+        self.validity().not_after_s
+    }
+
+    pub fn validity(&self) -> Validity {
+        self.loaded().validity
     }
 
     /// Performs the TLS handshake with a client. The caller applies the timeout.
@@ -101,7 +132,7 @@ impl Certificate {
 }
 
 fn show(loaded: &Loaded) {
-    metrics::gauge!("holdfast_http_certificate_not_after_seconds").set(loaded.not_after_s as f64);
+    metrics::gauge!("holdfast_http_certificate_not_after_seconds").set(loaded.validity.not_after_s as f64);
 }
 
 fn stamps(files: &CertificateFiles) -> FileStamps {
@@ -119,7 +150,7 @@ fn load(files: &CertificateFiles) -> Result<Loaded, String> {
     let chain = CertificateDer::pem_file_iter(&files.cert).map_err(|error| of_cert(&error))?;
     let chain = chain.collect::<Result<Vec<_>, _>>().map_err(|error| of_cert(&error))?;
     let first = chain.first().ok_or_else(|| of_cert(&"there is no certificate in it"))?;
-    let not_after_s = not_after_s(first).map_err(|error| of_cert(&error))?;
+    let validity = Validity::of(first).map_err(|error| of_cert(&error))?;
     let key = PrivateKeyDer::from_pem_file(&files.key).map_err(|error| unusable(&files.key, &error))?;
     let mut config = ServerConfig::builder_with_provider(Arc::new(aws_lc_rs::default_provider()))
         .with_safe_default_protocol_versions()
@@ -128,11 +159,5 @@ fn load(files: &CertificateFiles) -> Result<Loaded, String> {
         .with_single_cert(chain, key)
         .map_err(|error| unusable(&files.key, &error))?;
     config.alpn_protocols = PROTOCOLS.map(<[u8]>::to_vec).to_vec();
-    Ok(Loaded { config: Arc::new(config), not_after_s, stamps })
-}
-
-/// Returns the end of a certificate's validity, in seconds since the Unix epoch.
-fn not_after_s(certificate: &[u8]) -> Result<u64, String> {
-    let (_, parsed) = x509_parser::parse_x509_certificate(certificate).map_err(|error| error.to_string())?;
-    Ok(u64::try_from(parsed.validity().not_after.timestamp()).unwrap_or_default())
+    Ok(Loaded { config: Arc::new(config), validity, stamps })
 }

@@ -10,7 +10,7 @@ mod bounded_write;
 mod certificate;
 mod connections;
 
-pub use certificate::{Certificate, CertificateFiles};
+pub use certificate::{Certificate, CertificateFiles, Validity};
 
 use std::convert::Infallible;
 use std::future::Future;

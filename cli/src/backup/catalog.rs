@@ -2,7 +2,7 @@
 //!
 //! A store may hold the backups of several clusters: those before a restore, a rehearsal, or one with the wrong
 //! settings. Names order the backups of one cluster only. A cluster is *superseded* by one that was restored from it,
-//! unless it has made a backup since.
+//! unless it has made a backup since. An operator can also [give a cluster up](super::given_up) for a relative.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +10,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use holdfast_events::wire::time::rfc3339;
 use holdfast_raft::archive::Position;
 
+use super::given_up::{self, GivenUp};
 use super::lineages::{self, Origin, Parent, lineage_of};
 use super::manifest::Manifest;
 use super::reused_ids::ReusedIds;
@@ -55,6 +56,7 @@ pub struct Entry {
 pub struct Catalog {
     pub entries: Vec<Entry>,
     origins: Vec<Origin>,
+    given_up: Vec<GivenUp>,
     reused: ReusedIds,
 }
 
@@ -107,7 +109,12 @@ impl Catalog {
                 Err(_) => of_lineage.filter(|clusters| clusters.len() == 1).and_then(BTreeSet::first).cloned(),
             };
         }
-        Ok(Catalog { entries, origins: lineages::origins(store).await?, reused })
+        Ok(Catalog {
+            entries,
+            origins: lineages::origins(store).await?,
+            given_up: given_up::read(store).await?,
+            reused,
+        })
     }
 
     /// Returns the ids of all clusters that have a backup.
@@ -146,12 +153,28 @@ impl Catalog {
         self.owner_at(&segment.cluster_id, segment.name.time_ms)
     }
 
+    /// Returns when a cluster has last archived a write that its newest backup lacks.
+    pub async fn archived_ms(&self, store: &Store, cluster: &str) -> Result<Option<u64>, Failure> {
+        let Some(backup) = self.summaries(cluster).next_back() else { return Ok(None) };
+        let segments = store.segments(&backup.cluster_id, backup.index + 1).await?;
+        Ok(segments.iter().filter(|segment| self.owner_of(segment) == cluster).map(|segment| segment.written_ms).max())
+    }
+
+    /// Returns whether a cluster has archived a write after `since_ms`, and after it was last given up.
+    async fn has_archived(&self, store: &Store, cluster: &str, since_ms: u64) -> Result<bool, Failure> {
+        let since_ms = self.record_of(cluster).map_or(since_ms, |record| record.written_ms.max(since_ms));
+        Ok(self.archived_ms(store, cluster).await? > Some(since_ms))
+    }
+
     /// Returns whether the parent of a restore has archived a write after it, and after `since_ms`.
     pub async fn has_parent_written(&self, store: &Store, origin: &Origin, since_ms: u64) -> Result<bool, Failure> {
-        let (parent, since_ms) = (&origin.parent.cluster_id, since_ms.max(origin.written_ms));
-        let Some(backup) = self.summaries(parent).next_back() else { return Ok(false) };
-        let segments = store.segments(&backup.cluster_id, backup.index + 1).await?;
-        Ok(segments.iter().any(|segment| segment.written_ms > since_ms && self.owner_of(segment) == *parent))
+        self.has_archived(store, &origin.parent.cluster_id, since_ms.max(origin.written_ms)).await
+    }
+
+    /// Returns whether the parent of a restore has made a backup after it.
+    pub fn has_parent_backed_up(&self, origin: &Origin) -> bool {
+        let newest = self.of(&origin.parent.cluster_id).next_back();
+        newest.map(|entry| &entry.name) > origin.parent.newest_backup.as_ref()
     }
 
     /// Returns the record of the restore that has made a cluster.
@@ -159,14 +182,62 @@ impl Catalog {
         self.origins.iter().find(|origin| origin.cluster_id.as_deref() == Some(cluster))
     }
 
-    /// Returns the restores that led to `cluster`, latest first, whose parents have made no backup since.
-    pub fn superseded_ancestors(&self, cluster: &str) -> Vec<&Origin> {
+    /// Returns the restores that led to `cluster`, latest first.
+    fn ancestry(&self, cluster: &str) -> impl Iterator<Item = &Origin> {
         let chain = std::iter::successors(self.origin(cluster), |origin| self.origin(&origin.parent.cluster_id));
-        let has_ended = |origin: &&Origin| {
-            let newest = self.of(&origin.parent.cluster_id).next_back();
-            newest.map(|entry| &entry.name) <= origin.parent.newest_backup.as_ref()
-        };
-        chain.take(self.origins.len()).filter(has_ended).collect()
+        chain.take(self.origins.len())
+    }
+
+    /// Returns those of them whose parents have made no backup since.
+    pub fn superseded_ancestors(&self, cluster: &str) -> Vec<&Origin> {
+        self.ancestry(cluster).filter(|origin| !self.has_parent_backed_up(origin)).collect()
+    }
+
+    /// Returns whether two clusters descend from the same one.
+    pub fn are_related(&self, one: &str, other: &str) -> bool {
+        let first = |cluster| self.ancestry(cluster).last().map_or(cluster, |origin| &origin.parent.cluster_id);
+        first(one) == first(other)
+    }
+
+    fn record_of(&self, cluster: &str) -> Option<&GivenUp> {
+        self.given_up.iter().find(|record| record.cluster == cluster)
+    }
+
+    /// Returns the cluster that goes on in place of one that was given up: the one that was kept, or a restore of it.
+    /// `None` if that has no backups any more, or `cluster` has made one since.
+    pub fn given_up_for(&self, cluster: &str) -> Option<&str> {
+        let GivenUp { kept, written_ms, .. } = self.record_of(cluster)?;
+        if self.of(cluster).any(|entry| entry.written_ms > *written_ms) {
+            return None;
+        }
+        let goes_on = |other: &str| other == kept || self.ancestry(other).any(|it| it.parent.cluster_id == *kept);
+        self.clusters().into_iter().find(|other| self.record_of(other).is_none() && goes_on(other))
+    }
+
+    /// Returns the clusters that have a backup, and were not given up.
+    fn kept(&self) -> Vec<&str> {
+        self.clusters().into_iter().filter(|cluster| self.given_up_for(cluster).is_none()).collect()
+    }
+
+    /// Returns a cluster with backups that has replaced this one, which has written nothing to the store since.
+    pub async fn successor(&self, store: &Store, cluster: &str) -> Result<Option<&str>, Failure> {
+        let given_up = self.given_up_for(cluster).map(|kept| (kept, 0));
+        let restored = self.kept().into_iter().filter_map(|later| {
+            let origin = self.superseded_ancestors(later).into_iter().find(|it| it.parent.cluster_id == cluster)?;
+            Some((later, origin.written_ms))
+        });
+        for (later, since_ms) in Vec::from_iter(given_up.into_iter().chain(restored)) {
+            if !self.has_archived(store, cluster, since_ms).await? {
+                return Ok(Some(later));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns whether a cluster was restored or given up after its last backup. Only another one shows that it runs.
+    pub fn seems_ended(&self, cluster: &str) -> bool {
+        let mut restores = self.origins.iter().filter(|it| it.cluster_id.is_some() && it.parent.cluster_id == cluster);
+        restores.any(|origin| !self.has_parent_backed_up(origin)) || self.given_up_for(cluster).is_some()
     }
 
     /// Returns whether `later` continues `earlier`. Older builds record no restores. A cluster without a record
@@ -181,7 +252,7 @@ impl Catalog {
 
     /// Returns the clusters that no other one supersedes.
     pub fn heads(&self) -> Vec<&str> {
-        let clusters = self.clusters();
+        let clusters = self.kept();
         let is_head = |cluster: &&str| !clusters.iter().any(|other| self.supersedes(other, cluster));
         clusters.iter().copied().filter(is_head).collect()
     }
@@ -189,7 +260,7 @@ impl Catalog {
     /// Returns the other clusters that have backed up a state later than `since_ms`.
     pub fn others_since(&self, cluster: &str, since_ms: u64) -> Vec<&str> {
         let is_later = |other: &str| self.summaries(other).next_back().is_some_and(|last| last.time_ms > since_ms);
-        self.clusters().into_iter().filter(|other| *other != cluster && is_later(other)).collect()
+        self.kept().into_iter().filter(|other| *other != cluster && is_later(other)).collect()
     }
 
     /// Returns the time of a cluster's oldest backup.
@@ -255,9 +326,11 @@ pub async fn select(store: &Store, name: Option<&str>, cluster: Option<&str>) ->
 
 #[cfg(test)]
 mod tests {
+    use std::time::{Duration, SystemTime};
+
     use super::*;
     use crate::backup::create;
-    use crate::backup::fixtures::{A, B, C, empty_store, manifest, put, restore};
+    use crate::backup::fixtures::{A, B, C, date, empty_store, manifest, put, put_segment, restore};
     use crate::backup::source::Source;
 
     async fn newest(store: &Store, cluster: Option<&str>) -> Result<String, Exit> {
@@ -276,6 +349,56 @@ mod tests {
         assert_eq!(newest(&store, None).await, Err(Exit::Usage));
         assert_eq!((newest(&store, Some("AAAA")).await, newest(&store, Some(B)).await), (Ok(of_a), Ok(of_b)));
         assert_eq!(newest(&store, Some(C)).await, Err(Exit::CannotStart));
+    }
+
+    async fn successor(store: &Store, cluster: &str) -> Option<String> {
+        Catalog::read(store).await.unwrap().successor(store, cluster).await.unwrap().map(String::from)
+    }
+
+    #[tokio::test]
+    async fn a_cluster_is_replaced_by_a_restore_with_a_backup_unless_it_has_written_since() {
+        let (dir, store) = empty_store().await;
+        let seems_ended = async || Catalog::read(&store).await.unwrap().seems_ended(A);
+        put(&store, A, 0, 10, &[]).await;
+        put_segment(&store, A, 11, 20).await;
+        assert!(!seems_ended().await);
+        let lineage = restore(&store, A, B).await;
+        assert_eq!((successor(&store, A).await, seems_ended().await), (None, true));
+        let of_b = put(&store, B, lineage, 21, &[]).await;
+        assert_eq!((successor(&store, A).await.as_deref(), successor(&store, B).await), (Some(B), None));
+        put(&store, C, restore(&store, B, C).await, 22, &[]).await;
+        store.remove_manifest(&of_b).await.unwrap();
+        assert_eq!(successor(&store, A).await.as_deref(), Some(C), "the cluster between them is pruned");
+
+        let archive = dir.path().join("archive").join(A);
+        date(&archive, SystemTime::now() + Duration::from_secs(60));
+        assert_eq!(successor(&store, A).await, None, "it has archived a write since");
+        date(&archive, SystemTime::UNIX_EPOCH);
+        put(&store, A, 0, 30, &[]).await;
+        assert_eq!((successor(&store, A).await, seems_ended().await), (None, false), "it has made a backup since");
+    }
+
+    #[tokio::test]
+    async fn a_cluster_that_was_given_up_replaces_none_until_it_makes_a_backup() {
+        let (dir, store) = empty_store().await;
+        let of_a = put(&store, A, 0, 10, &[]).await;
+        let of_b = put(&store, B, restore(&store, A, B).await, 11, &[]).await;
+        given_up::record(&store, &[B], A).await.unwrap();
+        assert_eq!((successor(&store, A).await, successor(&store, B).await.as_deref()), (None, Some(A)));
+        assert_eq!((newest(&store, None).await, newest(&store, Some(B)).await), (Ok(of_a), Ok(of_b.clone())));
+        let catalog = Catalog::read(&store).await.unwrap();
+        assert!(catalog.others_since(A, 0).is_empty() && catalog.seems_ended(B));
+        assert!(catalog.are_related(B, A) && !catalog.are_related(B, C));
+
+        put(&store, A, 0, 12, &[]).await;
+        given_up::record(&store, &[A], B).await.unwrap();
+        assert_eq!((successor(&store, A).await.as_deref(), successor(&store, B).await), (Some(B), None));
+        assert_eq!(newest(&store, None).await, Ok(of_b.clone()));
+        store.remove_manifest(&of_b).await.unwrap();
+        assert_eq!(successor(&store, A).await, None, "the other one is pruned");
+        put(&store, B, 1, 13, &[]).await;
+        date(&dir.path().join("given-up"), SystemTime::UNIX_EPOCH);
+        assert_eq!((successor(&store, A).await, newest(&store, None).await), (None, Err(Exit::Usage)));
     }
 
     #[tokio::test]

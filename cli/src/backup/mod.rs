@@ -16,6 +16,7 @@ pub mod create;
 pub mod drill;
 #[cfg(test)]
 pub mod fixtures;
+pub mod given_up;
 pub mod lineages;
 pub mod manifest;
 pub mod marks;

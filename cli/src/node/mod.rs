@@ -10,7 +10,7 @@ pub(crate) mod bootstrap;
 pub(crate) mod event_broker;
 pub(crate) mod keys;
 mod leader;
-mod machine;
+pub(crate) mod machine;
 pub(crate) mod notifications;
 pub mod observe;
 pub(crate) mod open_files;

@@ -79,6 +79,8 @@ pub struct Resolved {
     pub backups: Option<Schedule>,
     /// The URL of the script of the provider's card form.
     pub card_script: String,
+    /// The certificate with which a proxy serves the shop. `None`: it is not watched.
+    pub proxy_cert: Option<PathBuf>,
     /// `None`: `holdfast setup` has not made this node.
     pub digest_file: Option<PathBuf>,
 }

@@ -3,7 +3,7 @@
 use std::future::Future;
 use std::io;
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use axum::Router;
@@ -35,7 +35,7 @@ use crate::node::open_files::OpenFiles;
 use crate::node::operator::{self, JoinTokens};
 use crate::node::public_listener::PublicListener;
 use crate::node::settings::{Payments, Resolved};
-use crate::node::{bootstrap, keys, notifications, observe, payments, service_manager};
+use crate::node::{bootstrap, keys, machine, notifications, observe, payments, service_manager};
 use crate::stop::{self, raised};
 
 /// Interval between two attempts to publish the node's key while there is no quorum.
@@ -75,6 +75,8 @@ pub struct Running {
     /// The sandbox provider, if it runs in the node's process.
     sandbox: Option<Arc<Sandbox>>,
     serving: Serving,
+    /// The API, from the time when the cluster knows the node's key.
+    api: Arc<OnceLock<App>>,
     /// Set when the listeners must stop.
     stop: watch::Sender<bool>,
 }
@@ -95,7 +97,7 @@ impl Running {
         let sandbox = matches!(settings.payments, Payments::Beside | Payments::None)
             .then(|| Arc::new(Sandbox::at(&addresses.url)));
         let (serving, stop) = (Serving::default(), watch::Sender::new(false));
-        Running { node, settings, addresses, files, broker, rotation, sandbox, serving, stop }
+        Running { node, settings, addresses, files, broker, rotation, sandbox, serving, api: Arc::default(), stop }
     }
 
     /// Serves operators until the listeners are to end.
@@ -109,7 +111,7 @@ impl Running {
         let (node, tokens) = (self.node.clone(), JoinTokens::new(self.settings.require_join_token));
         let routes = operator::router(node.clone(), self.serving.clone(), self.sandbox.clone(), tokens)
             .merge(operator::relay_routes(relay_task.watch()))
-            .merge(operator::setup_routes(node.clone(), self.settings.digest_file.clone()))
+            .merge(operator::setup_routes(node.clone(), self.api.clone(), self.settings.digest_file.clone()))
             .merge(operator::stall_routes(node.clone()))
             .merge(operator::backup_routes(node))
             .merge(keys::routes(self.rotation.clone()))
@@ -152,20 +154,21 @@ impl Running {
             () = publish(&self.node, &secrets.signing) => {}
         }
         let Secrets { signing, payments, notifications } = secrets;
-        let app = self.app(signing, relay_task.overview());
+        let app = self.api.get_or_init(|| self.app(signing, relay_task.overview())).clone();
         let routes = holdfast_web::router(app.clone());
         // The built-in sandbox provider serves its own 3-D Secure page.
         let pages = self.sandbox.clone().map_or_else(Router::new, sandbox_server::bank).merge(routes.clone());
-        let Resolved { backups, data, .. } = &self.settings;
-        let backups = backups
-            .clone()
-            .zip(app.settings.backups.clone())
-            .map(|(schedule, status)| Backups::start(self.node.clone(), schedule, data.clone(), status));
+        let Resolved { backups, data, digest_file, .. } = &self.settings;
+        let backups = backups.clone().zip(app.settings.backups.clone()).map(|(schedule, status)| {
+            Backups::start(self.node.clone(), schedule, data.clone(), digest_file.is_some(), status)
+        });
         if let Some(backups) = &backups {
             backups.await_comparison().await;
         }
         let mut tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;
-        tasks.push(tokio::spawn(super::machine::watch(app.clone(), data.clone(), tls, public.certificate.clone())));
+        let of_proxy = self.settings.proxy_cert.clone();
+        let certificates = machine::Certificates { for_peers: tls, public: public.certificate.clone(), of_proxy };
+        tasks.push(tokio::spawn(machine::watch(app.clone(), self.node.clone(), data.clone(), certificates)));
         let public = tokio::spawn(public.serve(pages, raised(self.stop.subscribe())));
         self.serving.set(true);
         announce(&self.addresses);

@@ -233,6 +233,10 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_STRIPE_PUBLISHABLE_KEY", value_name = "pk_…")]
     pub stripe_publishable_key: Option<String>,
 
+    /// Certificate (PEM) with which a proxy serves the shop. The node only reports it when it is about to expire
+    #[arg(long, env = "HOLDFAST_PROXY_CERT", value_name = "FILE")]
+    pub proxy_cert: Option<PathBuf>,
+
     /// File with the digest of the shop.toml that this machine runs with, which `holdfast cluster status` compares
     #[arg(long, env = "HOLDFAST_DIGEST_FILE", hide = true, value_name = "FILE")]
     pub digest_file: Option<PathBuf>,
@@ -320,6 +324,7 @@ impl Settings {
             nats_ca: self.nats_ca.or(below.nats_ca),
             payments: self.payments.or(below.payments),
             stripe_publishable_key: self.stripe_publishable_key.or(below.stripe_publishable_key),
+            proxy_cert: self.proxy_cert.or(below.proxy_cert),
             digest_file: self.digest_file.or(below.digest_file),
             stripe_script: self.stripe_script.or(below.stripe_script),
             tls_cert: self.tls_cert.or(below.tls_cert),
@@ -389,6 +394,7 @@ impl Settings {
                 archive_interval: archive_ms.map(|ms| Duration::from_millis(ms.into())),
             }),
             bus,
+            proxy_cert: self.proxy_cert,
             digest_file: self.digest_file,
             card_script: self.stripe_script.unwrap_or(STRIPE_SCRIPT.into()),
             password_cost: PasswordCost {

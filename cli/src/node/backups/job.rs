@@ -4,12 +4,14 @@
 //! drills end, so each drill takes the newest backup. Its result is recorded in the store, where all nodes read it.
 //!
 //! The leader also makes a backup whenever the log archive needs one: at its beginning, and after a gap. It retries a
-//! failed backup, and replaces one whose drill has failed.
+//! failed backup, and replaces one whose drill has failed. After somebody has restored this cluster, the leader makes one
+//! to show that it still runs, because a quiet shop archives nothing.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_raft::archive::ArchiveStatus;
 use holdfast_raft::node::Node;
 use tokio::task::JoinSet;
@@ -120,7 +122,7 @@ pub async fn run(
         drilled: None,
         silence: Silence::from_now(),
     };
-    while !job.guard.has_stopped() {
+    loop {
         let drilled = tokio::select! {
             biased;
             Some(Ok(drilled)) = job.drilling.join_next() => Some(drilled),
@@ -128,6 +130,10 @@ pub async fn run(
             () = backup_needed(&job.archive, job.gap_backoff_ends) => None,
         };
         health.running(interval, job.advance(drilled)).await;
+        while job.guard.has_stopped().await {
+            tokio::time::sleep(interval.min(SURVEY_INTERVAL)).await;
+            job.guard.reconsider(&job.store).await;
+        }
     }
 }
 
@@ -142,6 +148,9 @@ async fn backup_needed(archive: &ArchiveStatus, earliest: Instant) {
 impl Job {
     /// Does everything that is due at the store.
     async fn advance(&mut self, drilled: Option<(String, Result<bool, Failure>)>) {
+        if self.guard.has_stopped().await {
+            return;
+        }
         if let Some((backup, result)) = drilled {
             self.finish_drill(backup, result).await;
         }
@@ -149,11 +158,11 @@ impl Job {
         if is_readable && let Err(failure) = self.archive.review(&self.store).await {
             tracing::warn!(%failure, "the log archive cannot be listed");
         }
-        if is_readable && self.guard.check().await.is_err() && self.guard.has_stopped() {
+        if is_readable && self.guard.check().await.is_err() && self.guard.has_stopped().await {
             return;
         }
-        let is_urgent = self.archive.needs_backup()
-            || self.leads() && (self.health.has_failed(Cause::Backup) || self.needs_replacement());
+        let is_wanted = self.health.has_failed(Cause::Backup) || self.needs_replacement() || self.survey.seems_ended;
+        let is_urgent = self.archive.needs_backup() || self.leads() && is_wanted;
         if self.is_backup_due() || is_urgent && Instant::now() >= self.gap_backoff_ends {
             self.back_up().await;
             is_readable = self.survey().await;
@@ -252,6 +261,11 @@ impl Job {
 
     async fn copy(&mut self) -> Result<String, Failure> {
         self.guard.check().await?;
+        if self.survey.seems_ended {
+            // Without a new entry, the backup would have the name of the last one. After a failure, another follows.
+            let _ =
+                self.node.propose(Submitted { actor: Actor::System, idempotency: None, command: Command::Tick }).await;
+        }
         // The snapshot's files stay for as long as this is held.
         let backup = self.node.backup().await.map_err(|error| Failure::failed(format!("no snapshot: {error}")))?;
         let (directory, manifest) = (self.data.join(backup.directory()), Box::new(described(&backup).await?));

@@ -1,4 +1,5 @@
-//! Stops a node whose data directory is older than its own backups, as after a return to a snapshot of the server.
+//! Stops a node that lacks sales which its store has: its data directory is older than its own backups, as after a
+//! return to a snapshot of the server, or the shop was restored elsewhere while the node was down.
 //!
 //! Such a node would sell the later tickets again, and mix a second history into the archive. So nothing is written to
 //! the store before the two were compared. A store that does not respond stops no sale.
@@ -10,34 +11,48 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_raft::archive::{ArchiveStatus, ArchiveStore, Archiver, Position, SegmentName};
 use holdfast_raft::node::{Node, ProblemKind};
-use tokio::sync::OnceCell;
+use tokio::sync::Mutex;
 
 use super::client::StoreClient;
-use super::steps::Target;
+use super::steps::{Step, Target};
 use crate::backup::catalog::time;
 use crate::failure::Failure;
 
 /// Interval at which a starting node looks for a quorum, which the comparison needs.
 const QUORUM_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The comparison of a node with its store. It is made once in the life of the process.
+/// The result of the comparison.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Verdict {
+    Current,
+    RolledBack,
+    /// Another cluster has replaced this one, whose newest backup was this.
+    Replaced(Option<Position>),
+}
+
+/// The comparison of a node with its store. It is made once after the start.
 pub struct RollbackGuard {
     node: Node,
     target: Target,
-    data: PathBuf,
-    is_rolled_back: OnceCell<bool>,
+    /// The data directory that the advice names. `None`: `holdfast setup` has made the node, and has its own commands.
+    data: Option<PathBuf>,
+    verdict: Mutex<Option<Verdict>>,
 }
 
 impl RollbackGuard {
-    pub fn new(node: Node, target: Target, data: PathBuf) -> RollbackGuard {
-        RollbackGuard { node, target, data, is_rolled_back: OnceCell::new() }
+    pub fn new(node: Node, target: Target, data: Option<PathBuf>) -> RollbackGuard {
+        RollbackGuard { node, target, data, verdict: Mutex::default() }
     }
 
     /// Fails unless the node is known to have all that the store has.
     pub async fn check(&self) -> Result<(), Failure> {
-        match self.is_rolled_back.get_or_try_init(|| self.compare()).await? {
-            true => Err(Failure::failed("the data directory is older than the backups")),
-            false => Ok(()),
+        let mut verdict = self.verdict.lock().await;
+        if verdict.is_none() {
+            *verdict = Some(self.compare().await?);
+        }
+        match *verdict {
+            Some(Verdict::Current) => Ok(()),
+            _ => Err(Failure::failed("the store has sales that this node lacks")),
         }
     }
 
@@ -51,37 +66,70 @@ impl RollbackGuard {
     }
 
     /// Returns whether the comparison has stopped the node.
-    pub fn has_stopped(&self) -> bool {
-        self.is_rolled_back.get() == Some(&true)
+    pub async fn has_stopped(&self) -> bool {
+        self.verdict.lock().await.is_some_and(|verdict| verdict != Verdict::Current)
     }
 
-    async fn compare(&self) -> Result<bool, Failure> {
-        let archiver = Archiver::new(ArchiveStatus::new(self.node.clone()), StoreClient::new(self.target.clone()));
-        let Some(end) = archiver.lost_history().await.map_err(Failure::failed)? else { return Ok(false) };
-        let place = self.target.place.to_string();
-        let lone_data = (self.node.status().members.len() == 1).then_some(self.data.as_path());
-        let message = format!(
+    /// Repeats the comparison of a node that seemed replaced, if another member has made a backup since. The node was
+    /// then restarted just after a rehearsal, before its leader had noticed that.
+    pub async fn reconsider(&self, store: &StoreClient) {
+        let Some(Verdict::Replaced(backup)) = *self.verdict.lock().await else { return };
+        if store.newest_backup().await.is_ok_and(|newest| newest.map(|it| it.index) > backup.map(|it| it.index)) {
+            tracing::info!("this cluster has made a backup, so it was not replaced");
+            *self.verdict.lock().await = None;
+            self.node.report_problem(ProblemKind::RolledBack, None);
+            // The backups repeat a comparison that fails.
+            let _ = self.check().await;
+        }
+    }
+
+    async fn compare(&self) -> Result<Verdict, Failure> {
+        let (place, store) = (&self.target.place, StoreClient::new(self.target.clone()));
+        let backup = store.newest_backup().await?;
+        if let Some(successor) = store.call::<Option<String>>(Step::Successor).await? {
+            self.stop(replaced(place, &successor));
+            return Ok(Verdict::Replaced(backup));
+        }
+        let archiver = Archiver::new(ArchiveStatus::new(self.node.clone()), store);
+        let Some(end) = archiver.lost_history().await.map_err(Failure::failed)? else { return Ok(Verdict::Current) };
+        self.stop(format!(
             "Nobody can buy, because {place} has sales up to {} that this node lacks, as after a return to a snapshot. {}",
             time(end.time_ms),
-            advice(&place, lone_data)
-        );
+            advice(place, self.data.as_deref(), self.node.status().members.len() == 1)
+        ));
+        Ok(Verdict::RolledBack)
+    }
+
+    fn stop(&self, message: String) {
         tracing::error!("{message}");
         self.node.report_problem(ProblemKind::RolledBack, Some(message));
-        Ok(true)
     }
+}
+
+/// Describes a cluster that was replaced. A restore would only make a third one.
+fn replaced(place: &str, successor: &str) -> String {
+    format!(
+        "Nobody can buy here, because cluster {successor} has replaced this one, and has backups in {place}. If the shop \
+         has moved, stop this server for good. If that cluster was a rehearsal, stop it, run `holdfast backup prune \
+         --from {place} --cluster {successor} --keep 0`, and restart this node."
+    )
 }
 
 /// Returns what to do about a rollback. It names the data directory only for a lone node, because each node that is
 /// restored begins a separate cluster.
-fn advice(place: &str, lone_data: Option<&Path>) -> String {
-    let data = lone_data.unwrap_or(Path::new("DIR")).display();
+fn advice(place: &str, data: Option<&Path>, is_lone: bool) -> String {
+    let Some(data) = data else {
+        return "Run `systemctl stop holdfast` on all machines of the shop, and `holdfast setup --restore` on one."
+            .into();
+    };
+    let data = if is_lone { data } else { Path::new("DIR") }.display();
     let choices = format!(
         "To get those sales back, move {data} aside and run `holdfast backup restore --from {place} --data {data}`. To \
          give them up, run `holdfast cluster recover --data {data} --backup-to {place} --yes-lose-what-is-missing`."
     );
-    match lone_data {
-        Some(_) => format!("Stop the node. {choices}"),
-        None => format!(
+    match is_lone {
+        true => format!("Stop the node. {choices}"),
+        false => format!(
             "Stop all nodes, and choose only one of them, whose data directory is DIR. {choices} Then start that node, \
              and add the others with empty data directories."
         ),
@@ -122,9 +170,15 @@ mod tests {
 
     #[test]
     fn a_cluster_is_told_to_restore_only_one_node() {
-        let advice = advice("/store", None);
+        let advice = advice("/store", Some(Path::new("/data")), false);
         for step in ["Stop all nodes", "only one", "restore --from /store --data DIR`", "add the others with empty"] {
             assert!(advice.contains(step), "{advice}");
         }
+    }
+
+    #[test]
+    fn a_machine_of_setup_is_told_to_restore_with_setup() {
+        let advice = advice("/store", None, true);
+        assert!(advice.contains("`holdfast setup --restore`") && !advice.contains("backup restore"), "{advice}");
     }
 }

@@ -47,6 +47,8 @@ pub enum Step {
     RecordDrill { backup: String, holds: bool },
     /// Returns the position of the cluster's newest backup, if it has one.
     NewestBackup,
+    /// Returns the cluster that has replaced this one, if there is one.
+    Successor,
     /// Returns the names of the segments that end at this entry or later.
     ListSegments { from: u64 },
     /// Returns the content of a segment in Base64, if it exists.
@@ -80,6 +82,8 @@ pub struct Survey {
     pub running_child: Option<String>,
     /// The cluster that this one was restored from, if it has lately archived writes, and the time of the restore.
     pub running_parent: Option<(String, u64)>,
+    /// Whether the cluster needs a backup to show that it still runs.
+    pub seems_ended: bool,
 }
 
 impl Survey {
@@ -127,6 +131,10 @@ pub async fn run(target: &Target, step: Step, content: Bytes, cache: &mut Cache)
             *catalog = catalog.refreshed(&store).await?;
             json!(Archive { store: &store, catalog, cluster }.newest_backup().await?)
         }
+        Step::Successor => {
+            *catalog = catalog.refreshed(&store).await?;
+            json!(catalog.successor(&store, cluster).await?)
+        }
         Step::ListSegments { from } => json!(Archive { store: &store, catalog, cluster }.list(from).await?),
         Step::GetSegment { name } => json!(store.read_segment(cluster, name).await?.map(|it| BASE64.encode(&it))),
         Step::PutSegment { name } => store.put_segment(cluster, name, content).await.map(|()| Value::Null)?,
@@ -164,6 +172,7 @@ async fn survey(store: &Store, catalog: &Catalog, cluster: &str, others_since_ms
         drill,
         running_child: others.iter().find(is_child).cloned(),
         running_parent: None,
+        seems_ended: catalog.seems_ended(cluster),
         others,
     })
 }

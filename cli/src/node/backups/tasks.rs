@@ -32,18 +32,19 @@ pub struct Backups {
 }
 
 impl Backups {
-    /// Starts the tasks. Drills restore into a directory below `data`.
+    /// Starts the tasks. Drills restore into a directory below `data`. `is_of_setup`: `holdfast setup` has made the node.
     pub fn start(
         node: Node,
         schedule: Schedule,
         data: PathBuf,
+        is_of_setup: bool,
         status: Arc<holdfast_api::app::backup_status::BackupStatus>,
     ) -> Backups {
         let (health, archive) = (Health::new(node.clone()), ArchiveStatus::new(node.clone()));
         let target = job::target(&node, &schedule, &data);
         let compared = Target { timeout: ARCHIVE_TIMEOUT.min(target.timeout), ..target.clone() };
-        let (store, guard) =
-            (StoreClient::new(target), Arc::new(RollbackGuard::new(node.clone(), compared, data.clone())));
+        let guard = Arc::new(RollbackGuard::new(node.clone(), compared, (!is_of_setup).then(|| data.clone())));
+        let store = StoreClient::new(target);
         let (mut others, mut archiver, (stop, stopped)) = (JoinSet::new(), JoinSet::new(), oneshot::channel());
         if let Some(interval) = schedule.archive_interval {
             let uploads = Archiver::new(

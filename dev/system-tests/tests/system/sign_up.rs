@@ -1,4 +1,5 @@
 //! Sign-ups and new guests across a change of leader. They have no idempotency key, so the node retries them itself.
+//! And the first sign-up of a new shop.
 
 use holdfast_cli::testbed::cluster::Cluster;
 use rustix::process::Signal;
@@ -59,4 +60,17 @@ async fn a_retried_sign_up_does_not_collide_with_its_first_attempt() {
     if status == 201 {
         assert_eq!(post(&cluster, leader, "signin", account()).await, (200, Value::Null));
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sign_up_just_after_the_public_url_is_stored_gets_the_cookie_of_that_url() {
+    let dir = TestDir::new();
+    let cluster = cluster(dir.path(), 1).await;
+    let (http, node) = (http(WAIT), &cluster.members[0]);
+    let seeds = json!({ "public_url": "https://tickets.example.org", "publishable_key": "pk_live_1" });
+    let stored = http.post(format!("http://{}/cluster/seeds", node.operator)).json(&seeds).send().await;
+    assert_eq!(stored.expect("a response").status(), 200);
+    let signed_up = http.post(format!("http://{}/api/users/signup", node.http)).json(&account()).send().await;
+    let cookie = signed_up.expect("a response").headers()["set-cookie"].clone();
+    assert!(cookie.to_str().is_ok_and(|cookie| cookie.starts_with("__Host-")), "{cookie:?}");
 }

@@ -4,9 +4,11 @@ use std::fs;
 use std::path::Path;
 
 use holdfast_cli::testbed::cluster::Cluster;
+use rustix::process::Signal;
 use serde_json::Value;
 
 use super::{leader_metric, output_of, sell, str_of, until};
+use crate::signals::send;
 use crate::support::{TestDir, cluster, holdfast, plan, text};
 
 /// Returns the names of a cluster's backups.
@@ -37,7 +39,8 @@ async fn a_rehearsed_restore_leaves_the_real_clusters_backups_alone() {
     };
     let mut real = start("real").await;
     until("the first backup", async || made(&real) > 0).await;
-    real.stop_all();
+    let process = real.members[0].pid().expect("it runs");
+    send(process, Signal::STOP);
     let restored = restore("copy/node-1", &[], 0);
     let [real_id, copy_id] = ["from_cluster_id", "cluster_id"].map(|id| restored[id].as_str().expect("an id"));
     let before = backups_of(&store, real_id);
@@ -50,7 +53,7 @@ async fn a_rehearsed_restore_leaves_the_real_clusters_backups_alone() {
     until("the copy prunes", async || !backups_of(&store, copy_id).contains(&first_of_copy)).await;
     assert_eq!(backups_of(&store, real_id), before);
 
-    real.restart(0).expect("starts again");
+    send(process, Signal::CONT);
     sell(&real, "real").await;
     until("the real cluster prunes", async || !backups_of(&store, real_id).contains(&before[0])).await;
     sell(&copy, "copy again").await;

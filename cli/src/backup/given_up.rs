@@ -1,0 +1,44 @@
+//! The store's record of clusters that an operator has given up for a relative.
+//!
+//! A restore shows that a cluster has replaced its parent. It does not show that an operator has gone back to the
+//! parent, or has chosen one of two restores. Removing the other cluster's backups would, but that cannot be undone.
+//! The [catalog](super::catalog::Catalog::given_up_for) decides whether a record still holds.
+
+use super::store::Store;
+use crate::failure::Failure;
+
+const GIVEN_UP: &str = "given-up";
+
+#[derive(Debug, Clone)]
+pub struct GivenUp {
+    pub cluster: String,
+    /// The cluster that goes on in its place.
+    pub kept: String,
+    /// In milliseconds since the Unix epoch.
+    pub written_ms: u64,
+}
+
+fn path(cluster: &str, kept: &str) -> String {
+    format!("{GIVEN_UP}/{cluster}_{kept}.json")
+}
+
+pub async fn read(store: &Store) -> Result<Vec<GivenUp>, Failure> {
+    let records = store.list(GIVEN_UP).await?.into_iter().filter_map(|record| {
+        let (cluster, kept) = record.name.split_once('_')?;
+        Some(GivenUp { cluster: cluster.into(), kept: kept.into(), written_ms: record.written_ms })
+    });
+    Ok(records.collect())
+}
+
+/// Records that `kept` goes on, and the `others` do not. This replaces earlier records about any of them.
+pub async fn record(store: &Store, others: &[&str], kept: &str) -> Result<(), Failure> {
+    for earlier in read(store).await? {
+        if earlier.cluster == kept || others.contains(&earlier.cluster.as_str()) {
+            store.remove(&path(&earlier.cluster, &earlier.kept)).await?;
+        }
+    }
+    for other in others {
+        store.put(&path(other, kept), b"{}".to_vec()).await?;
+    }
+    Ok(())
+}
