@@ -26,7 +26,7 @@ purge)
     done
     for file in shop.toml node.toml node.env payments.env notifications.env payments-key notifications-key \
         stripe-key stripe-webhook-secret ca.pem node.pem node-key.pem operator.pem operator-key.pem nginx.pem nginx-key.pem; do
-        rm -f "/etc/holdfast/$file"
+        rm -f "/etc/holdfast/$file" "/etc/holdfast/$file.old"
     done
     rm -rf /etc/holdfast/generated /etc/holdfast/authority /var/lib/holdfast-setup
     rmdir /etc/holdfast 2>/dev/null || true
@@ -35,7 +35,8 @@ purge)
         reload try-restart nats-server nginx
     fi
     if [ -d /var/lib/holdfast ]; then
-        echo "The ledger stays in /var/lib/holdfast, and the broker's events stay in /var/lib/nats."
+        echo "The ledger stays in /var/lib/holdfast, and the broker's events stay in /var/lib/nats." \
+            "After a new installation, 'holdfast setup' opens the shop of one machine with it again."
     fi
     ;;
 esac

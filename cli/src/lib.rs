@@ -24,6 +24,7 @@ mod log_queue;
 pub mod node;
 mod operator_client;
 mod stop;
+mod terminal;
 pub mod testbed;
 pub mod tls;
 mod versions;

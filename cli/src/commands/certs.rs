@@ -301,8 +301,15 @@ fn key_beside(cert: &Path) -> Result<PathBuf, Failure> {
     Ok(cert.with_file_name(format!("{stem}-key.pem")))
 }
 
+/// Writes a file. One that it replaces stays under the same name with `.old`.
 fn put(path: &Path, text: &str) -> Result<(), Failure> {
-    write_once(path, text.as_bytes()).map_err(|error| Failure::cannot_start(format!("{}: {error}", path.display())))
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", path.display()));
+    if let Some(former) = std::fs::read(path).ok().filter(|former| former != text.as_bytes()) {
+        let copy = format!("{}.old", path.display());
+        write_once(Path::new(&copy), &former).map_err(to_failure)?;
+        say_aside!("To go back: cp {copy} {}", path.display());
+    }
+    write_once(path, text.as_bytes()).map_err(to_failure)
 }
 
 fn unusable(error: rcgen::Error) -> Failure {
@@ -338,6 +345,18 @@ mod tests {
         prepare(&args).unwrap();
         assert_eq!(holder("operator"), Principal { cluster_id: 7, who: PrincipalKind::Operator });
         assert_eq!(std::fs::read(out.join("node.pem")).unwrap(), node, "a certificate that is there stays");
+    }
+
+    #[test]
+    fn a_rotation_keeps_the_former_certificate_and_its_key() {
+        let root = tempfile::tempdir().unwrap();
+        let (authority, out) = (root.path().join("authority"), root.path().to_path_buf());
+        prepare(&PrepareArgs { authority: authority.clone(), out: out.clone(), data: None, days: 9 }).unwrap();
+        let read = |names: [&str; 2]| names.map(|name| std::fs::read(out.join(name)).unwrap());
+        let before = read(["node.pem", "node-key.pem"]);
+        rotate(&RotateArgs { authority, cert: out.join("node.pem"), days: 0 }).unwrap();
+        assert_ne!(read(["node.pem", "node-key.pem"]), before);
+        assert_eq!(read(["node.pem.old", "node-key.pem.old"]), before);
     }
 
     #[test]

@@ -7,9 +7,10 @@ use serde_json::json;
 
 use super::StoreArgs;
 use crate::backup::Store;
-use crate::backup::catalog::Catalog;
+use crate::backup::catalog::{Catalog, time};
 use crate::backup::prune::{Retention, UNFINISHED, prune};
 use crate::failure::Failure;
+use crate::terminal::Consent;
 
 #[derive(Debug, Args)]
 pub struct PruneArgs {
@@ -27,6 +28,8 @@ pub struct PruneArgs {
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
+    consent: Consent,
+    #[command(flatten)]
     pub store: StoreArgs,
 }
 
@@ -38,6 +41,10 @@ pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
     let catalog = Catalog::read(&store).await?;
     let cluster = catalog.choose(&store, args.cluster.as_deref())?;
     let retention = Retention { cluster, keep: args.keep as usize, unfinished: Duration::from_secs(args.unfinished_s) };
+    if !args.dry_run && args.consent.is_needed(args.store.json) {
+        let removed = prune(&store, &catalog, retention, true).await?.removed;
+        loss(&catalog, &removed).into_iter().try_for_each(|loss| args.consent.ask(false, &format!("{loss} Go on?")))?;
+    }
     let pruned = prune(&store, &catalog, retention, args.dry_run).await?;
     if args.store.json {
         say!(
@@ -69,4 +76,15 @@ pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
         say!("Nothing was done: this was --dry-run.");
     }
     Ok(())
+}
+
+/// Describes the backups that a prune would remove, if there are any.
+fn loss(catalog: &Catalog, removed: &[String]) -> Option<String> {
+    let each = catalog.clusters().into_iter().filter_map(|cluster| {
+        let gone: Vec<_> = catalog.of(cluster).filter(|entry| removed.contains(&entry.name)).collect();
+        let newest_ms = gone.iter().map(|entry| entry.written_ms).max()?;
+        let (count, all) = (gone.len(), catalog.of(cluster).count());
+        Some(format!("{count} of the {all} backups of cluster {cluster}, up to that of {}", time(newest_ms)))
+    });
+    each.reduce(|first, next| format!("{first}, and {next}")).map(|all| format!("This deletes for good {all}."))
 }

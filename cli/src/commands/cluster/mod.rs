@@ -35,6 +35,7 @@ use serde_json::json;
 use crate::failure::Failure;
 use crate::node::operator::{Asked, Drain, Draining};
 use crate::operator_client::{OperatorArgs, Operators};
+use crate::terminal::Consent;
 use leader::planned;
 use node_name::NodeName;
 
@@ -109,6 +110,8 @@ pub struct ChangeOptions {
     /// Time to wait until the joining node or the next leader has caught up, in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=86_400))]
     wait: u64,
+    #[command(flatten)]
+    consent: Consent,
     #[command(flatten)]
     reach: OperatorArgs,
 }
@@ -212,6 +215,8 @@ async fn make(operators: &Operators, how: &ChangeOptions, change: Change) -> Res
         return print_result(how, &plan, false, None);
     }
     if let Change::Remove { node_id } | Change::Replace { node_id, .. } = change {
+        let question = format!("Node {node_id} can return only with an empty data directory, and a new id. Remove it?");
+        how.consent.ask(how.reach.json, &question)?;
         drain(operators, how, node_id).await;
     }
     let asked = Asked { change: Some(change), basis: Some(plan.basis) };

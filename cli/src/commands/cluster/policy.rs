@@ -29,7 +29,12 @@ pub async fn run(args: &PolicyArgs) -> Result<(), Failure> {
     let (address, mut rules) = operators.request_first::<Map<String, Value>>(PATH, None::<&Value>).await?;
     let changes: Map<_, _> = args.changes.iter().cloned().collect();
     if !changes.is_empty() {
-        rules = operators.put_at(address, PATH, &changes).await?;
+        let before = std::mem::replace(&mut rules, operators.put_at(address, PATH, &changes).await?);
+        let changed = before.iter().filter(|(rule, value)| changes.get(*rule).is_some_and(|new| new != *value));
+        let former: Vec<String> = changed.map(|(rule, value)| format!("{rule}={value}")).collect();
+        if !former.is_empty() && !args.reach.json {
+            say_aside!("To go back: holdfast cluster policy {}", former.join(" "));
+        }
     }
     if args.reach.json {
         say!("{}", Value::Object(rules));

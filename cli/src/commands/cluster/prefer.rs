@@ -33,10 +33,15 @@ pub async fn run(args: &PreferArgs) -> Result<(), Failure> {
     for name in &args.nodes {
         nodes.push(name.id(&operators).await?);
     }
+    let before = read(&args.reach).await;
     let preferred: Preferred = operators.request(PATH, &Preferred { nodes }).await?;
     if args.reach.json {
         say!("{}", json!({ "preferred": preferred.nodes }));
         return Ok(());
+    }
+    if let Some(before) = before.filter(|before| *before != preferred.nodes) {
+        let ids = before.iter().map(u64::to_string).reduce(|first, next| format!("{first} {next}"));
+        say_aside!("To go back: holdfast cluster prefer {}", ids.as_deref().unwrap_or("--none"));
     }
     let plan = planned(&operators, None).await?;
     say!("{}", describe(&preferred.nodes, &plan).unwrap_or("No voter is preferred as the leader.".into()));

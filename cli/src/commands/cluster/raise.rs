@@ -10,6 +10,7 @@ use super::refused;
 use crate::failure::Failure;
 use crate::node::operator::{Raise, Raised};
 use crate::operator_client::{OperatorArgs, Operators};
+use crate::terminal::Consent;
 
 #[derive(Debug, Args)]
 pub struct VersionArgs {
@@ -25,6 +26,8 @@ pub struct RaiseArgs {
     /// Only check whether it can be done
     #[arg(long)]
     dry_run: bool,
+    #[command(flatten)]
+    consent: Consent,
     #[command(flatten)]
     pub reach: OperatorArgs,
 }
@@ -58,7 +61,11 @@ pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
     }
     let Raised { plan, last_old_entry } = match args.dry_run {
         true => Raised { plan, last_old_entry: None },
-        false => operators.request("/cluster/raise", &Raise { to: Some(plan.to), dry_run: false }).await?,
+        false => {
+            let question = "Older builds cannot read the ledger afterwards, but only a backup from before. Raise it?";
+            args.consent.ask(args.reach.json, question)?;
+            operators.request("/cluster/raise", &Raise { to: Some(plan.to), dry_run: false }).await?
+        }
     };
     match (args.reach.json, args.dry_run) {
         (true, _) => say!("{}", json!({ "plan": plan, "done": !args.dry_run, "last_old_entry": last_old_entry })),

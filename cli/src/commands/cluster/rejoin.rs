@@ -26,6 +26,7 @@ use crate::data_dir::{ASIDE_PREFIX, KEPT, LOST_AND_FOUND};
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::node::operator::{self, Join};
 use crate::operator_client::{OperatorArgs, Operators};
+use crate::terminal::Consent;
 use crate::tls;
 
 /// The directory, within the data directory, of the new identity until the cluster has admitted it.
@@ -44,6 +45,8 @@ pub struct RejoinArgs {
     /// Only check whether it can be done
     #[arg(long)]
     dry_run: bool,
+    #[command(flatten)]
+    consent: Consent,
     #[command(flatten)]
     pub reach: OperatorArgs,
 }
@@ -97,6 +100,10 @@ async fn admit(
     if args.dry_run {
         return print_result(args, old, None, None).map(|()| None);
     }
+    let data = args.data.display();
+    let question =
+        format!("Node {old} never votes again, and its data is moved aside within {data}. Give it a new id?");
+    args.consent.ask(args.reach.json, &question)?;
     let newcomer = args.data.join(NEWCOMER);
     let (identity, member_id) = match request_admission(operators, &newcomer, join).await {
         Ok(admitted) => admitted,

@@ -63,7 +63,7 @@ impl Owners {
     }
 }
 
-pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
+async fn read(reach: &OperatorArgs) -> Result<(KeysView, Owners), Failure> {
     let operators = Operators::with_timeout(reach, RESPONSE_TIMEOUT)?;
     // The members are read after the keys, so a node that has just joined is among them if its key is listed.
     let (address, view) = operators.request_first::<KeysView>("/keys", NO_BODY).await?;
@@ -72,6 +72,23 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
     let others = operators.addresses.iter().filter(|other| *other != address);
     let others = join_all(others.map(|other| keys_at(&operators, other))).await;
     let owners = Owners::new(&members, others.into_iter().flatten().chain([(status.node_id, view.clone())]).collect());
+    Ok((view, owners))
+}
+
+/// Describes what the retirement of a key would end; `None` if no valid key has this id.
+pub async fn loss(reach: &OperatorArgs, key_id: &str) -> Result<Option<String>, Failure> {
+    let (view, owners) = read(reach).await?;
+    let of_service = view.service_keys.iter().find(|key| key.key_id == key_id).map(|key| {
+        format!("Each instance of the {} service that has this key stops, until it gets a new one.", key.service)
+    });
+    let of_node = view.keys.iter().find(|key| key.key_id == key_id && key.retired_ms.is_none()).map(|key| {
+        format!("The users of this key ({}) are signed out, also guests in the checkout.", owners.describe(key))
+    });
+    Ok(of_service.or(of_node))
+}
+
+pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
+    let (view, owners) = read(reach).await?;
     if reach.json {
         say!("{}", to_json(&view, &owners));
     } else {

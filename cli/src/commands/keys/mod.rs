@@ -12,6 +12,7 @@ use crate::commands::service;
 use crate::failure::{Exit, Failure};
 use crate::node::keys::views::KeysView;
 use crate::operator_client::{OperatorArgs, Operators};
+use crate::terminal::Consent;
 
 /// Timeout for a response of the operator listener, which waits for a change with --now.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
@@ -48,6 +49,8 @@ pub struct RotateArgs {
     /// Sign with the next key and retire the old one at once; users with a token of it must sign in again
     #[arg(long)]
     now: bool,
+    #[command(flatten)]
+    consent: Consent,
 }
 
 #[derive(Debug, Args)]
@@ -55,6 +58,8 @@ pub struct RetireArgs {
     /// Id of the key, as `holdfast keys list` shows it
     #[arg(value_name = "KEY_ID", allow_hyphen_values = true)]
     key_id: String,
+    #[command(flatten)]
+    consent: Consent,
     #[command(flatten)]
     reach: OperatorArgs,
 }
@@ -86,6 +91,9 @@ pub async fn run(command: KeysCommand) -> Result<(), Failure> {
 }
 
 async fn rotate(args: &RotateArgs) -> Result<(), Failure> {
+    if args.now {
+        args.consent.ask(args.reach.json, "This signs the node's users out, also guests in the checkout. Go on?")?;
+    }
     let (address, view) = request(&args.reach, "/keys/rotate", json!({ "now": args.now })).await?;
     match &view.next {
         _ if args.reach.json => say!("{}", json!(view)),
@@ -96,6 +104,11 @@ async fn rotate(args: &RotateArgs) -> Result<(), Failure> {
 }
 
 async fn retire(args: &RetireArgs) -> Result<(), Failure> {
+    if args.consent.is_needed(args.reach.json)
+        && let Some(loss) = list::loss(&args.reach, &args.key_id).await?
+    {
+        args.consent.ask(false, &format!("{loss} Retire it for good?"))?;
+    }
     let (_, view) = request(&args.reach, "/keys/retire", json!({ "key_id": args.key_id })).await?;
     match args.reach.json {
         true => say!("{}", json!(view)),

@@ -1,4 +1,5 @@
-//! What a lone node learns from its store: that its own disk has gone back, and that its backup is broken.
+//! What a lone node learns from its store: that its own disk has gone back, that it was replaced, and that its backup is
+//! broken.
 
 use std::fs;
 use std::process::Command;
@@ -7,7 +8,7 @@ use serde_json::json;
 
 use super::archive::ArchivingNode;
 use super::{output_of, sell, str_of};
-use crate::support::{WAIT, holdfast, http, text, until};
+use crate::support::{WAIT, cluster, holdfast, http, program, text, until};
 
 impl ArchivingNode {
     /// Returns a stopped node whose data directory is from before its last sale, and that ticket.
@@ -24,6 +25,16 @@ impl ArchivingNode {
         (node, ticket)
     }
 
+    /// Restores the store elsewhere, and lets that cluster make a backup there.
+    async fn restore_elsewhere(&self) {
+        let elsewhere = self.dir.path().join("elsewhere");
+        self.backup(&["restore", "--data", str_of(&elsewhere.join("node-1"))], 0);
+        let mut restored = cluster(&elsewhere, 1).await;
+        let operator = restored.members[0].operator.to_string();
+        output_of(&["backup", "create", "--to", str_of(&self.store), "--operator", &operator], 0);
+        restored.stop_all();
+    }
+
     async fn start(&mut self) {
         self.cluster.restart(0).unwrap();
         until("it is ready", async || self.status_of("/readyz").await == Some(200)).await;
@@ -33,12 +44,12 @@ impl ArchivingNode {
         Some(http(WAIT).get(format!("{}{path}", self.cluster.urls()[0])).send().await.ok()?.status().as_u16())
     }
 
-    /// Waits until the node has stopped selling. Returns the commands that its problem names.
-    async fn until_halted(&self) -> Vec<String> {
+    /// Waits until the node has stopped selling. Returns the commands of the problem that has these words.
+    async fn until_halted(&self, words: &str) -> Vec<String> {
         let (operator, mut line) = (self.cluster.members[0].operator.to_string(), None);
         until("the rollback is a problem", async || {
             let status = text(&holdfast(&["cluster", "status", "--operator", &operator]).stdout);
-            line = status.lines().find(|line| line.contains("return to a snapshot")).map(String::from);
+            line = status.lines().find(|line| line.contains(words)).map(String::from);
             line.is_some() && self.status_of("/healthz").await == Some(503)
         })
         .await;
@@ -53,7 +64,7 @@ async fn a_rolled_back_node_sells_nothing_and_names_the_command_that_brings_the_
     let (mut node, ticket) = ArchivingNode::rolled_back().await;
     let segments = node.segments();
     node.cluster.restart(0).unwrap();
-    let commands = node.until_halted().await;
+    let commands = node.until_halted("return to a snapshot").await;
     node.cluster.stop_all();
     assert_eq!(node.segments(), segments);
     fs::remove_dir_all(&node.cluster.members[0].data).unwrap();
@@ -70,13 +81,64 @@ async fn a_rolled_back_node_sells_until_its_store_responds_and_can_give_the_sale
     node.start().await;
     let tickets = [sell(&node.cluster, "ben").await, sell(&node.cluster, "carl").await];
     fs::rename(&away, &node.store).unwrap();
-    let commands = node.until_halted().await;
+    let commands = node.until_halted("return to a snapshot").await;
     node.cluster.stop_all();
     assert_eq!(node.segments(), segments);
     assert_eq!(output_of(&commands[1].split(' ').collect::<Vec<_>>(), 0)["lineage"], 1);
     node.start().await;
     assert_eq!(node.status_of(&format!("/api/tickets/{}", tickets[1])).await, Some(200));
     node.sell("dora").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_replaced_node_sells_nothing_until_its_successor_is_pruned() {
+    let mut node = ArchivingNode::open("100").await;
+    node.sell("anna").await;
+    node.cluster.kill(0);
+    node.restore_elsewhere().await;
+    node.cluster.restart(0).unwrap();
+    let [prune] = node.until_halted("has replaced this one").await.try_into().expect("no restore is advised");
+    node.cluster.stop_all();
+    output_of(&prune.split(' ').collect::<Vec<_>>(), 0);
+    node.start().await;
+    node.sell("ben").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_quiet_node_that_ran_during_a_rehearsal_sells_after_a_restart() {
+    let mut node = ArchivingNode::open("100").await;
+    node.restore_elsewhere().await;
+    let backups = || node.backup(&["list"], 0)["backups"].as_array().map(Vec::len);
+    until("the node shows that it runs", async || backups() > Some(2)).await;
+    node.cluster.kill(0);
+    node.start().await;
+    sell(&node.cluster, "anna").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_prune_asks_only_at_a_terminal() {
+    let node = ArchivingNode::open("100").await;
+    let listed = node.backup(&["list"], 0);
+    let cluster = listed["details"][0]["cluster_id"].as_str().unwrap();
+    let prune = ["backup", "prune", "--from", str_of(&node.store), "--cluster", cluster, "--keep", "0"];
+    let at_terminal = format!("echo no | script -qec '{} {}' /dev/null", program().display(), prune.join(" "));
+    let asked = Command::new("sh").args(["-c", &at_terminal]).output().unwrap();
+    assert!(asked.status.code() == Some(7) && text(&asked.stdout).contains("1 of the 1 backups"), "{asked:?}");
+    assert_eq!(node.backup(&["list"], 0)["backups"], listed["backups"]);
+    assert!(text(&holdfast(&prune).stdout).contains("goes"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recovery_compares_only_other_directories_of_its_own_cluster() {
+    let mut node = ArchivingNode::open("100").await;
+    node.cluster.stop_all();
+    let (old, new) = (&node.cluster.members[0].data, node.dir.path().join("new"));
+    let restored = node.backup(&["restore", "--data", str_of(&new)], 0);
+    let recover = |other| holdfast(&["cluster", "recover", "--data", str_of(&new), "--other", other]);
+    let rejection = text(&recover(str_of(old)).stderr);
+    let names = |id: &str| rejection.contains(restored[id].as_str().unwrap());
+    assert!(names("cluster_id") && names("from_cluster_id") && !rejection.contains("recover from"), "{rejection}");
+    assert!(text(&recover(str_of(&new)).stdout).contains("No other data directory was compared"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
