@@ -2,11 +2,13 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use holdfast_api::server::Certificate;
+use holdfast_api::server::{Certificate, Validity};
 
 use super::finding::Finding;
-use crate::commands::setup::certificates::is_public_borrowed;
+use crate::backup::store::now_ms;
+use crate::commands::setup::public_certificate;
 use crate::failure::{Exit, Failure};
+use crate::node::machine::{PROXY_REMEDY, public_expiring};
 use crate::node::settings::Resolved;
 use crate::tls;
 
@@ -38,7 +40,16 @@ pub fn check(settings: &Resolved) -> Vec<Finding> {
             Ok(certificate) => days("--http-tls-cert", certificate.not_after_s()),
         });
     }
-    if settings.digest_file.is_some() && is_public_borrowed() {
+    // The node's copy of the certificate of `holdfast setup` may be an hour old.
+    let of_setup = settings.digest_file.as_ref().and_then(|_| public_certificate::validity());
+    if let Some(validity) = of_setup.map(Ok).or_else(|| settings.proxy_cert.as_deref().map(Validity::read)) {
+        findings.push(match validity.map(|validity| public_expiring(validity, now_ms() / 1_000, "Renew it")) {
+            Ok(None) => Finding::good("--proxy-cert", "more than a sixth of its lifetime is left"),
+            Ok(Some(found)) => Finding::warning("--proxy-cert", found, PROXY_REMEDY),
+            Err(error) => Finding::warning("--proxy-cert", error, "name a certificate that the node may read, as PEM"),
+        });
+    }
+    if settings.digest_file.is_some() && public_certificate::is_borrowed() {
         findings.push(Finding::warning(
             "nginx",
             "it has a copy of another machine's certificate, which nothing renews",

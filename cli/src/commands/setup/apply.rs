@@ -14,10 +14,10 @@ use holdfast_services::key::{ServiceKey, service_name};
 
 use super::host::{self, refused};
 use super::machines::{self, Machines};
-use super::render::{self, File, Part, Readers};
+use super::render::{self, File, Part};
 use super::shop_file::{Shop, digest};
 use super::state::{Run, State, Task};
-use super::{brokers, certificates, checks, files, members, paths};
+use super::{brokers, certificates, changes, checks, files, members, paths, public_certificate};
 use crate::commands::service;
 use crate::data_dir;
 use crate::failure::Failure;
@@ -112,14 +112,17 @@ pub async fn all(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
     .await?;
     run.step("Starting the node", async |run| start_node(run, shop, &machines, &files).await).await?;
     run.step("Starting nginx", async |run| start_nginx(run, &files)).await?;
+    // Only the node can tell this of a ledger that was just restored.
+    changes::check_mode(run, shop).await?;
     run.step(LAST_STEP, async |run| start_services(run, &machines, &files).await).await?;
-    host::write(paths::DIGEST, shop.digest().as_bytes(), Readers::Group("holdfast"))
+    changes::note_applied(shop)
 }
 
 /// Writes the files, and enables the units.
 pub fn configure(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
     let machines = run.machines()?;
     certificates::renew()?;
+    public_certificate::publish()?;
     let directories =
         [(paths::BROKER_DATA, "nats"), (machines.broker_data.as_str(), "nats"), (paths::DATA, "holdfast")];
     for (directory, user) in directories {
@@ -143,14 +146,18 @@ async fn start_node(run: &mut Run, shop: &Shop, machines: &Machines, files: &[Fi
     refresh(run, files, Part::Node)?;
     let started = async || {
         if members::is_waiting(machines.me).await {
-            return Ok(false);
+            return Ok(Ok(false));
         }
-        match members::get::<StatusView>(machines.me, "/cluster/status").await?.ready {
-            true => Ok(true),
-            false => Err(Failure::unreachable("the node does not become ready: see `holdfast cluster status`")),
+        if members::get::<StatusView>(machines.me, "/cluster/status").await?.ready {
+            return Ok(Ok(true));
+        }
+        match members::rollback(machines.me).await {
+            // No wait ends this.
+            Some(message) => Ok(Err(refused(message))),
+            None => Err(Failure::unreachable("the node does not become ready: see `holdfast cluster status`")),
         }
     };
-    let is_member = host::until(START_WAIT_S, started).await.map_err(|failure| see_journal(Part::Node, &failure))?;
+    let is_member = host::until(START_WAIT_S, started).await.map_err(|failure| see_journal(Part::Node, &failure))??;
     if !is_member && run.state.task == Some(Task::Found) {
         check_store_is_empty(shop).await?;
         host::run(&mut host::holdfast(&["cluster", "init"], &render::operator(shop, machines)))?;
@@ -247,7 +254,7 @@ async fn start_services(run: &mut Run, machines: &Machines, files: &[File]) -> R
 /// Opens port 443 once the store has a backup of this cluster.
 pub async fn open(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
     let machines = run.machines()?;
-    run.once("Getting the public certificate", async |_| certificates::get_public(shop).await).await?;
+    run.once("Getting the public certificate", async |_| public_certificate::get(shop).await).await?;
     // The ledger keeps its first URL, and only the certificate shows that the domain has no typo.
     seed(shop, &machines).await?;
     run.once("Waiting for the first backup", async |_| {
@@ -264,22 +271,24 @@ pub async fn open(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
         let files = render::files(shop, &machines, true)?;
         files::write(run, &files)?;
         start_nginx(run, &files)?;
-        check_serves(shop).await
+        let serves = async || check_serves(shop, Some(SocketAddr::from(([127, 0, 0, 1], 443)))).await;
+        host::until(START_WAIT_S, serves).await.map_err(|failure| see_journal(Part::Nginx, &failure))
     })
     .await
 }
 
-/// Checks that this machine's nginx leads to a ready node.
-async fn check_serves(shop: &Shop) -> Result<(), Failure> {
-    let here = SocketAddr::from(([127, 0, 0, 1], 443));
+/// Checks that the shop's domain leads to a ready node: at this address, or else at the one that the domain has.
+pub async fn check_serves(shop: &Shop, at: Option<SocketAddr>) -> Result<(), Failure> {
     // Nothing secret is sent, and the certificate is certbot's.
     let http = reqwest::Client::builder().tls_certs_only([]).tls_danger_accept_invalid_certs(true);
-    let http = http.resolve(&shop.domain, here).timeout(TIMEOUT).no_proxy().build().map_err(Failure::cannot_start)?;
-    let fetch = async || {
-        let response = http.get(format!("{}/readyz", shop.public_url())).send().await;
-        response.and_then(reqwest::Response::error_for_status).map(drop).map_err(Failure::unreachable)
-    };
-    host::until(START_WAIT_S, fetch).await.map_err(|failure| see_journal(Part::Nginx, &failure))
+    let http = at.into_iter().fold(http, |http, at| http.resolve(&shop.domain, at));
+    let http = http.timeout(TIMEOUT).no_proxy().build().map_err(Failure::cannot_start)?;
+    let url = format!("{}/readyz", shop.public_url());
+    let body = async { http.get(&url).send().await?.error_for_status()?.json::<serde_json::Value>().await };
+    match body.await.map_err(Failure::unreachable)?["status"] == "ready" {
+        true => Ok(()),
+        false => Err(Failure::unreachable(format!("{url} is not a node"))),
+    }
 }
 
 /// Gets a machine that serves with another certificate its own, and makes nginx use it.
@@ -288,7 +297,7 @@ pub async fn own_public_certificate(run: &mut Run, shop: &Shop) -> Result<(), Fa
     if target.is_none_or(|target| !target.parent().is_some_and(|live| live.ends_with(&shop.domain))) {
         run.state.running.remove(&Part::NginxConfig);
         run.save()?;
-        certificates::get_public(shop).await?;
+        public_certificate::get(shop).await?;
     }
     if let Entry::Vacant(running) = run.state.running.entry(Part::NginxConfig) {
         host::systemctl(&["reload", Part::Nginx.unit()])?;
@@ -297,12 +306,21 @@ pub async fn own_public_certificate(run: &mut Run, shop: &Shop) -> Result<(), Fa
     run.save()
 }
 
-/// Stops the parts that use the ledger and the keys of an earlier cluster, and moves those aside.
-pub fn set_cluster_aside(run: &mut Run) -> Result<(), Failure> {
+/// Stops the parts that use the ledger and the keys. A reboot does not start them before they have their new files.
+pub fn stop_cluster() -> Result<(), Failure> {
     let units = [Part::Payments, Part::Notifications, Part::Node].map(Part::unit);
-    // A reboot must not start them before they have their new files.
-    host::systemctl(&[&["disable", "--now"], &units[..]].concat())?;
-    host::set_ledger_aside()?;
+    host::systemctl(&[&["disable", "--now"], &units[..]].concat())
+}
+
+/// Removes the keys and certificates of an earlier cluster, and keeps copies.
+pub fn set_credentials_aside(run: &mut Run) -> Result<(), Failure> {
     run.state.registered.clear();
-    certificates::set_credentials_aside()
+    certificates::credentials().try_for_each(host::set_file_aside)
+}
+
+/// Stops an earlier cluster, and moves its ledger and its keys aside.
+pub fn set_cluster_aside(run: &mut Run) -> Result<(), Failure> {
+    stop_cluster()?;
+    host::set_ledger_aside()?;
+    set_credentials_aside(run)
 }

@@ -1,6 +1,7 @@
 //! The brokers of the machines: their names, their replicas, and what emptying them would lose.
 
-use std::net::Ipv4Addr;
+use std::collections::BTreeSet;
+use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,7 +11,7 @@ use holdfast_events::nats::Nats;
 use holdfast_relay::check::RowPage;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader};
-use tokio::net::TcpStream;
+use tokio::net::{TcpListener, TcpStream};
 
 use super::host::{self, refused};
 use super::machines::{self, Machines};
@@ -24,6 +25,8 @@ const GREETING_BYTES_MAX: u64 = 1 << 16;
 /// The time for consumers to finish events, and for a new broker to copy all streams, in seconds.
 const CONSUMERS_WAIT_S: u64 = 15;
 const REPLICAS_WAIT_S: u64 = 600;
+/// The time within which a broker tries its routes again.
+const ROUTES_WAIT: Duration = Duration::from_secs(35);
 
 /// Returns the name of the broker at an address. It greets with it before any login.
 pub async fn name_at(address: Ipv4Addr) -> Result<String, Failure> {
@@ -36,6 +39,30 @@ pub async fn name_at(address: Ipv4Addr) -> Result<String, Failure> {
     };
     let name = tokio::time::timeout(TIMEOUT, greeting).await.ok().flatten();
     name.ok_or_else(|| Failure::unreachable(format!("no broker responds at {address}:{}", machines::BROKER)))
+}
+
+/// Fails unless the new machines can connect to a lone one. Their brokers keep trying its port for routes, at which
+/// nothing listens yet.
+pub async fn check_reached_from(me: Ipv4Addr, newcomers: &[Ipv4Addr]) -> Result<(), Failure> {
+    let listener = TcpListener::bind((me, machines::ROUTES)).await;
+    let listener = listener.map_err(host::failed(format!("{me}:{}", machines::ROUTES)))?;
+    let mut missing: BTreeSet<IpAddr> = newcomers.iter().copied().map(IpAddr::from).collect();
+    let all_arrive = async {
+        while !missing.is_empty()
+            && let Ok((_, from)) = listener.accept().await
+        {
+            missing.remove(&from.ip());
+        }
+    };
+    let _ = tokio::time::timeout(ROUTES_WAIT, all_arrive).await;
+    missing.first().map_or(Ok(()), |address| {
+        Err(Failure::unreachable(format!(
+            "no connection from {address} arrives at {me}:{}. Let this machine's firewall accept the TCP ports {} from \
+             the others",
+            machines::ROUTES,
+            machines::PRIVATE_PORTS
+        )))
+    })
 }
 
 fn unavailable(error: BrokerError) -> Failure {

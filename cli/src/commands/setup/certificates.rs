@@ -1,25 +1,18 @@
-//! The cluster's certificates, and the public one.
+//! The cluster's certificates, and its authority.
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
-use std::time::Duration;
 
 use super::host::{self, refused};
 use super::render::Readers;
-use super::shop_file::Shop;
 use super::variables::Variables;
 use super::{members, paths};
 use crate::backup::catalog::time;
 use crate::backup::store::now_ms;
 use crate::failure::Failure;
-use crate::hex::hex;
-use crate::tls;
 
 /// A certificate is renewed once it has less than this left of its 90 days, in seconds.
 const RENEWAL_S: u64 = 30 * 86_400;
-/// The time for nginx to take its new configuration, in seconds.
-const TEST_FILE_WAIT_S: u64 = 10;
 /// The files of an authority. Its key marks it as complete, so that comes last.
 pub const AUTHORITY_FILES: [&str; 3] = [paths::AUTHORITY_CLUSTER, paths::AUTHORITY_CERT, paths::AUTHORITY_KEY];
 /// Each certificate with its key, its flag for `certs issue`, and its user.
@@ -33,11 +26,25 @@ fn certs(words: &[&str]) -> Result<(), Failure> {
     host::run(&mut host::holdfast(&words, &Variables::new())).map(drop)
 }
 
-/// Removes the keys and certificates of an earlier cluster, and keeps copies.
-pub fn set_credentials_aside() -> Result<(), Failure> {
+/// Returns the paths of the keys and certificates that belong to one cluster. The authority's key comes first.
+pub fn credentials() -> impl DoubleEndedIterator<Item = &'static str> {
     let of_holders = HOLDERS.into_iter().flat_map(|(cert, key, ..)| [cert, key]);
     let others = [paths::CA, paths::PAYMENTS_KEY, paths::NOTIFICATIONS_KEY];
-    AUTHORITY_FILES.into_iter().rev().chain(of_holders).chain(others).try_for_each(host::set_file_aside)
+    AUTHORITY_FILES.into_iter().rev().chain(of_holders).chain(others)
+}
+
+/// Writes one of those files. Only root can read it, unless the node needs it.
+pub fn write_credential(path: &str, content: &[u8]) -> Result<(), Failure> {
+    host::make_directory(Path::new(paths::AUTHORITY), 0o700)?;
+    host::write(path, content, if path == paths::CA { Readers::Group("holdfast") } else { Readers::Nobody })?;
+    let holder = HOLDERS.into_iter().find(|(cert, key, ..)| [*cert, *key].contains(&path));
+    holder.map_or(Ok(()), |(.., user)| host::give(path, user))
+}
+
+/// Returns whether the node's certificate is for another cluster than its ledger, as after a restore by hand.
+pub fn are_of_another_cluster() -> bool {
+    let certified = members::certificate(paths::NODE_CERT, paths::NODE_KEY).map(|tls| tls.principal().cluster_id);
+    matches!((certified, host::member()), (Ok(certified), Ok(Some(member))) if certified != member.cluster_id)
 }
 
 /// Makes an authority for the ledger on this machine or for a new one, unless the cluster has had one.
@@ -63,8 +70,14 @@ pub fn bring_back(directory: &Path) -> Result<(), Failure> {
     if !is_trusted || !is_key_of(&key, &cert) {
         return Err(refused(format!("--authority {}: not the authority of {}", directory.display(), paths::CA)));
     }
-    host::make_directory(Path::new(paths::AUTHORITY), 0o700)?;
-    AUTHORITY_FILES.into_iter().try_for_each(|path| host::write(path, read(path)?.as_bytes(), Readers::Nobody))
+    let contents = AUTHORITY_FILES.into_iter().map(read).collect::<Result<Vec<_>, _>>()?;
+    for (path, content) in AUTHORITY_FILES.into_iter().zip(contents) {
+        if fs::read_to_string(path).is_ok_and(|former| former != content) {
+            say!("  a copy of the former {path} is in {}", host::keep_copy(path)?);
+        }
+        write_credential(path, content.as_bytes())?;
+    }
+    Ok(())
 }
 
 fn is_key_of(key: &str, cert: &str) -> bool {
@@ -111,68 +124,6 @@ pub fn renew() -> Result<(), Failure> {
         [cert, key].into_iter().try_for_each(|path| host::give(path, user))?;
     }
     Ok(())
-}
-
-/// Returns whether nginx has a copy of another machine's certificate, which nothing renews.
-pub fn is_public_borrowed() -> bool {
-    fs::symlink_metadata(paths::PUBLIC_CERT).is_ok_and(|found| found.is_file())
-}
-
-/// Links nginx's files to certbot's certificate for the domain, if it has one. Returns whether it has.
-pub fn link_public(shop: &Shop) -> Result<bool, Failure> {
-    let live = |name: &str| format!("/etc/letsencrypt/live/{}/{name}.pem", shop.domain);
-    if !host::exists(&live("fullchain")) {
-        return Ok(false);
-    }
-    for (link, target) in [(paths::PUBLIC_KEY, live("privkey")), (paths::PUBLIC_CERT, live("fullchain"))] {
-        let fresh = format!("{link}.new");
-        host::remove(&fresh)?;
-        std::os::unix::fs::symlink(target, &fresh)
-            .and_then(|()| fs::rename(&fresh, link))
-            .map_err(host::failed(link))?;
-    }
-    Ok(true)
-}
-
-/// Gets this machine its own public certificate, unless it has one. certbot's timer renews it.
-pub async fn get_public(shop: &Shop) -> Result<(), Failure> {
-    if link_public(shop)? {
-        return Ok(());
-    }
-    // Let's Encrypt allows only a few failed attempts in an hour.
-    check_domain(&shop.domain).await?;
-    let mut certbot = Command::new("certbot");
-    certbot.args([
-        "certonly",
-        "--non-interactive",
-        "--keep-until-expiring",
-        "--agree-tos",
-        "--email",
-        shop.email.trim(),
-    ]);
-    certbot.args(["--webroot", "--webroot-path", paths::WEBROOT, "--domain", &shop.domain]);
-    host::run(certbot.args(["--deploy-hook", "systemctl reload nginx"]))?;
-    match link_public(shop)? {
-        true => Ok(()),
-        false => Err(Failure::failed(format!("certbot has not made /etc/letsencrypt/live/{}", shop.domain))),
-    }
-}
-
-/// Checks that a file in this machine's webroot arrives through the domain.
-async fn check_domain(domain: &str) -> Result<(), Failure> {
-    let token = hex(&rand::random::<[u8; 16]>());
-    let path = "/.well-known/acme-challenge/holdfast-";
-    let (file, url) = (format!("{}{path}{token}", paths::WEBROOT), format!("http://{domain}{path}{token}"));
-    host::write(&file, token.as_bytes(), Readers::All)?;
-    let http = tls::client(None, Duration::from_secs(TEST_FILE_WAIT_S))?.http;
-    let fetch = async || match async { http.get(&url).send().await?.text().await }.await {
-        Ok(text) if text == token => Ok(()),
-        _ => Err(Failure::unreachable(format!(
-            "http://{domain} does not lead to this machine: point its A record here, open port 80, and run this again"
-        ))),
-    };
-    let fetched = host::until(TEST_FILE_WAIT_S, fetch).await;
-    host::remove(&file).and(fetched)
 }
 
 #[cfg(test)]

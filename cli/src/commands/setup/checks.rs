@@ -91,7 +91,7 @@ async fn writable_store(shop: &Shop) -> Result<(), Failure> {
     Ok(())
 }
 
-async fn open_store(shop: &Shop) -> Result<Store, Failure> {
+pub async fn open_store(shop: &Shop) -> Result<Store, Failure> {
     let place = &shop.backups.store;
     if bucket::is_bucket(place) {
         return Store::open_bucket(place, &shop.bucket_variables(), TIMEOUT).map_err(with_remedy);

@@ -67,10 +67,6 @@ pub fn write(run: &mut Run, files: &[File]) -> Result<(), Failure> {
     Ok(())
 }
 
-pub fn write_shop_file(file: &ShopFile) -> Result<(), Failure> {
-    host::write(paths::SHOP_FILE, file.text.as_bytes(), Readers::Nobody)
-}
-
 /// Writes a machine's files below a directory, which needs neither root nor the machine's users.
 pub fn write_below(directory: &Path, file: &ShopFile, machines: &Machines) -> Result<(), Failure> {
     let below = |path: &str| -> PathBuf { directory.join(path.trim_start_matches('/')) };

@@ -1,8 +1,8 @@
 //! The machine that `setup` changes: its files, its users, its programs, and the person at its terminal.
 
 use std::fs::{self, File, OpenOptions, Permissions};
-use std::io::{self, ErrorKind, IsTerminal, Write};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt, chown, fchown};
+use std::io::{self, ErrorKind, Write};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, chown, fchown};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 use holdfast_raft::disk::FsDisk;
 use holdfast_raft::identity::{Identity, MemberId};
 use rustix::process::{Signal, geteuid, getpid, kill_process};
-use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 
 use super::paths;
 use super::render::Readers;
@@ -116,15 +115,22 @@ pub fn remove(path: impl AsRef<Path>) -> Result<(), Failure> {
     }
 }
 
-fn unused(stem: &str) -> String {
+fn first_name(stem: &str, fits: impl Fn(&str) -> bool) -> String {
     let mut names = (1..).map(|number| format!("{stem}-{number}"));
-    names.find(|name| !exists(name)).expect("a directory has a bounded number of files")
+    names.find(|name| fits(name)).expect("a directory has a bounded number of files")
 }
 
-/// Keeps a copy of a file that only root can read, and returns its path.
+/// Keeps a copy of a file that only root can read, unless there is one already. Returns its path.
 pub fn keep_copy(path: &str) -> Result<String, Failure> {
-    let copy = unused(&format!("{}/replaced/{}", paths::OWN, path.trim_start_matches('/').replace('/', "_")));
-    write(&copy, &fs::read(path).map_err(failed(path))?, Readers::Nobody)?;
+    keep_copy_as(path, path)
+}
+
+/// Does the same, and names the copy after another file.
+pub fn keep_copy_as(path: &str, original: &str) -> Result<String, Failure> {
+    let content = fs::read(path).map_err(failed(path))?;
+    let stem = format!("{}/replaced/{}", paths::OWN, original.trim_start_matches('/').replace('/', "_"));
+    let copy = first_name(&stem, |name| !exists(name) || fs::read(name).is_ok_and(|kept| kept == content));
+    write(&copy, &content, Readers::Nobody)?;
     Ok(copy)
 }
 
@@ -136,12 +142,23 @@ pub fn set_file_aside(path: &str) -> Result<(), Failure> {
     remove(path)
 }
 
+/// Returns the name that the data directory gets when it is moved aside. `None`: it is empty. Fails if it cannot be moved.
+pub fn ledger_aside() -> Result<Option<String>, Failure> {
+    let data = Path::new(paths::DATA);
+    if fs::read_dir(data).map_or(true, |files| files.flatten().all(|file| file.file_name() == "lost+found")) {
+        return Ok(None);
+    }
+    let device = |path: &Path| fs::symlink_metadata(path).map(|found| found.dev()).ok();
+    if device(data) != data.parent().and_then(device) {
+        let message = format!("{} is a mount point, and cannot be renamed. Move its files elsewhere", paths::DATA);
+        return Err(Failure::cannot_start(message));
+    }
+    Ok(Some(first_name(&format!("{}.aside", paths::DATA), |name| !exists(name))))
+}
+
 /// Renames the data directory, unless it is empty.
 pub fn set_ledger_aside() -> Result<(), Failure> {
-    if fs::read_dir(paths::DATA).map_or(true, |files| files.flatten().all(|file| file.file_name() == "lost+found")) {
-        return Ok(());
-    }
-    let aside = unused(&format!("{}.aside", paths::DATA));
+    let Some(aside) = ledger_aside()? else { return Ok(()) };
     fs::rename(paths::DATA, &aside).map_err(|error| {
         Failure::cannot_start(format!("{} cannot be renamed: {error}. Move its files elsewhere", paths::DATA))
     })?;
@@ -151,12 +168,21 @@ pub fn set_ledger_aside() -> Result<(), Failure> {
 
 /// Returns the member whose ledger this machine holds.
 pub fn member() -> Result<Option<MemberId>, Failure> {
-    let data = Path::new(paths::DATA);
+    member_in(paths::DATA)
+}
+
+pub fn member_in(data: &str) -> Result<Option<MemberId>, Failure> {
+    let data = Path::new(data);
     if !data.is_dir() {
         return Ok(None);
     }
     let identity = FsDisk::open(data).and_then(|disk| Identity::read(&disk));
     Ok(identity.map_err(|error| offline::unreadable(data, &error))?.and_then(|identity| identity.member_id))
+}
+
+/// Returns the id of the cluster whose ledger is in a directory; `None` if none can be read there.
+pub fn cluster_in(data: &str) -> Option<String> {
+    member_in(data).ok().flatten().map(|member| format!("{:032x}", member.cluster_id))
 }
 
 /// Runs a program, whose output is shown only if it fails.
@@ -198,34 +224,5 @@ pub async fn until<T>(limit_s: u64, mut attempt: impl AsyncFnMut() -> Result<T, 
             Err(_) if started.elapsed().as_secs() < limit_s => tokio::time::sleep(POLL_INTERVAL).await,
             result => return result,
         }
-    }
-}
-
-/// Asks a question, and returns the line that the operator has typed. `None`: the input has ended.
-pub fn ask(question: &str, is_secret: bool) -> Option<String> {
-    let input = io::stdin();
-    let shown = tcgetattr(&input).ok().filter(|_| is_secret);
-    if let Some(mut hidden) = shown.clone() {
-        hidden.local_modes.remove(LocalModes::ECHO);
-        let _ = tcsetattr(&input, OptionalActions::Now, &hidden);
-    }
-    let _ = write!(io::stdout(), "{question} ").and_then(|()| io::stdout().flush());
-    let mut line = String::new();
-    let length = input.read_line(&mut line).unwrap_or(0);
-    if let Some(shown) = &shown {
-        let _ = tcsetattr(&input, OptionalActions::Now, shown);
-    }
-    if is_secret || !input.is_terminal() {
-        say!();
-    }
-    (length > 0).then(|| line.trim_end_matches(['\r', '\n']).to_string())
-}
-
-/// Fails unless the operator says yes. `flag` says so in advance.
-pub fn confirm(question: &str, flag: &str) -> Result<(), Failure> {
-    match ask(&format!("{question} [yes/no]"), false).map(|answer| answer.trim().to_lowercase()).as_deref() {
-        Some("yes" | "y") => Ok(()),
-        Some(_) => Err(Failure::refused(ErrorCode::NotConfirmed, "stopped, because the answer was not yes")),
-        None => Err(Failure::refused(ErrorCode::NotConfirmed, format!("nobody has answered: {flag} says yes"))),
     }
 }

@@ -15,7 +15,7 @@ use super::machines::{self, Machine, Machines};
 use super::render::Readers;
 use super::shop_file::ShopFile;
 use super::state::{Invited, Run, Task};
-use super::{apply, checks, files, found, members, paths, take_over, update};
+use super::{apply, changes, checks, files, found, members, paths, public_certificate, take_over, undo, update};
 use crate::failure::Failure;
 
 const FILE: &str = "invitation";
@@ -90,7 +90,9 @@ pub async fn invite(run: &mut Run, args: &InviteArgs) -> Result<(), Failure> {
     host::write(&path, &serde_json::to_vec(&invitation).expect("an invitation is plain JSON"), Readers::Nobody)?;
     host::checkpoint(FILE);
     say!("{} has all of the shop's secrets. Copy it to each new machine, and keep no other copy.", path.display());
+    say!("The machines must reach each other at the TCP ports {}.", machines::PRIVATE_PORTS);
     say!("Run `holdfast setup join {FILE}` there, and then `holdfast setup admit` here.");
+    machines.exposure().inspect(|warning| say!("{warning}"));
     run.state.invited =
         Some(Invited { machines, newcomers: invitation.newcomers, in_place_of, digest, outdated, file: path });
     run.finish()
@@ -131,6 +133,7 @@ pub async fn join(run: &mut Run, path: &Path) -> Result<(), Failure> {
     }
     run.finish()?;
     say!("This machine waits. Once all new ones do, run `holdfast setup admit` where you have invited them.");
+    undo::announce(run);
     Ok(())
 }
 
@@ -149,6 +152,9 @@ async fn start_parts(run: &mut Run, invitation: &Invitation) -> Result<(), Failu
         files::review(run, &file.shop, &machines)?;
         if !host::member().is_ok_and(|member| member.is_none()) {
             run.confirm("This machine holds a ledger. Move it aside, and join with an empty one?")?;
+            if run.state.task != Some(Task::Restore) {
+                run.state.former = undo::record(run)?;
+            }
         }
         // The shop runs with these settings, and an outage elsewhere must not delay its repair.
         checks::trust(&mut run.state, &file.shop);
@@ -164,13 +170,12 @@ async fn start_parts(run: &mut Run, invitation: &Invitation) -> Result<(), Failu
     })
     .await?;
     run.step("Unpacking the invitation", async |run| {
-        host::make_directory(Path::new(paths::AUTHORITY), 0o700)?;
         for path in packed() {
             let content = BASE64.decode(invitation.files[path].as_bytes()).unwrap_or_default();
-            host::write(path, &content, if path == paths::CA { Readers::Group("holdfast") } else { Readers::Nobody })?;
+            certificates::write_credential(path, &content)?;
         }
-        certificates::link_public(&file.shop)?;
-        files::write_shop_file(&file)?;
+        public_certificate::link(&file.shop)?;
+        changes::write(&file)?;
         apply::trust_keys(&mut run.state)
     })
     .await?;

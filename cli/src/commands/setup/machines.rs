@@ -1,6 +1,6 @@
 //! The machines of a shop, as one of them knows them.
 
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::{Ipv4Addr, Ipv6Addr, TcpListener};
 
 use serde::{Deserialize, Serialize};
 
@@ -17,6 +17,8 @@ pub const ROUTES: u16 = 6222;
 pub const METRICS: u16 = 7000;
 /// The broker's monitoring, which listens only on loopback.
 pub const BROKER_MONITOR: u16 = 8222;
+/// The ports at which the machines reach each other.
+pub const PRIVATE_PORTS: &str = "80, 3000, 4000, 4222, 5000 and 6222";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Machine {
@@ -94,6 +96,19 @@ impl Machines {
         std::iter::once(self.me).chain(self.others())
     }
 
+    /// Returns a warning if an address is a public one.
+    pub fn exposure(&self) -> Option<String> {
+        // VPNs use the shared addresses of RFC 6598.
+        let is_shared = |address: &Ipv4Addr| matches!(address.octets(), [100, 64..=127, ..]);
+        let is_public = |it: &Ipv4Addr| !(it.is_private() || it.is_loopback() || it.is_link_local() || is_shared(it));
+        self.addresses().find(is_public).map(|address| {
+            format!(
+                "WARNING: {address} is not a private address. Sessions, events and the brokers' password travel between \
+                 the machines without TLS, so use a private network or a VPN."
+            )
+        })
+    }
+
     pub fn own_broker(&self) -> &str {
         self.all.iter().find(|machine| machine.address == self.me).map_or("", |machine| &machine.broker)
     }
@@ -109,6 +124,11 @@ fn check_address(address: Ipv4Addr) -> Result<(), Failure> {
 /// Returns whether this machine has the address.
 pub fn is_here(address: Ipv4Addr) -> bool {
     TcpListener::bind((address, 0)).is_ok()
+}
+
+/// Returns whether this machine can listen on IPv6.
+pub fn has_ipv6() -> bool {
+    TcpListener::bind((Ipv6Addr::UNSPECIFIED, 0)).is_ok()
 }
 
 /// Returns a directory for a broker that none has used on this machine.
@@ -133,6 +153,15 @@ mod tests {
         for others in [&[host(1)][..], &[host(1), host(2)], &too_many, &[host(1), Ipv4Addr::LOCALHOST]] {
             assert!(three(others).is_err(), "{others:?}");
         }
+    }
+
+    #[test]
+    fn a_public_address_is_warned_of() {
+        let exposure =
+            |other: [u8; 4]| Machines::three(host(1), &[host(2), other.into()], String::new()).unwrap().exposure();
+        assert_eq!([[192, 168, 0, 3], [172, 16, 0, 3], [100, 64, 0, 3]].map(exposure), [None, None, None]);
+        assert!(exposure([203, 0, 113, 3]).unwrap().contains("203.0.113.3 is not a private address"));
+        assert_eq!(Machines::lone(String::new()).exposure(), None);
     }
 
     #[test]

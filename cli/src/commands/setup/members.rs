@@ -4,6 +4,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use std::time::Duration;
 
 use holdfast_raft::membership_plan::{MemberState, Plan};
+use holdfast_raft::node::{Health, ProblemKind};
 use holdfast_raft::transport::tls::{Tls, TlsFiles};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -13,7 +14,7 @@ use super::machines::{self, Machines};
 use super::paths;
 use crate::commands::cluster::show;
 use crate::failure::{ErrorCode, Exit, Failure};
-use crate::node::operator::{Asked, StatusView, WaitingView};
+use crate::node::operator::{Asked, HealthView, StatusView, WaitingView};
 use crate::operator_client::Operators;
 use crate::tls;
 
@@ -64,6 +65,12 @@ pub async fn waiting_instance(address: Ipv4Addr) -> Option<String> {
 
 pub async fn is_ready(address: Ipv4Addr) -> bool {
     get::<StatusView>(address, "/cluster/status").await.is_ok_and(|status| status.ready)
+}
+
+/// Returns the advice of a node that takes no writes, because the store has sales that it lacks.
+pub async fn rollback(address: Ipv4Addr) -> Option<String> {
+    let health = Health::from(get::<HealthView>(address, "/cluster/health?all").await.ok()?);
+    health.problems.into_iter().find(|problem| problem.kind == ProblemKind::RolledBack).map(|problem| problem.message)
 }
 
 /// Returns the members as a leader with a quorum sees them.

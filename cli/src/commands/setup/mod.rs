@@ -7,7 +7,8 @@
 
 mod apply;
 mod brokers;
-pub mod certificates;
+mod certificates;
+mod changes;
 mod checks;
 mod files;
 mod found;
@@ -17,11 +18,16 @@ mod machines;
 mod members;
 mod nginx;
 mod paths;
+pub mod public_certificate;
+mod questions;
 mod render;
+mod reopen;
 mod resize;
+mod restore;
 mod shop_file;
 mod state;
 mod take_over;
+mod undo;
 mod update;
 pub mod variables;
 
@@ -57,6 +63,9 @@ pub struct SetupArgs {
     /// Restore up to this time or log index, as in `holdfast backup restore`
     #[arg(long, requires = "restore", value_parser = until, value_name = "TIME|INDEX")]
     until: Option<String>,
+    /// Cluster to restore, by its id or the beginning of it; required if the store has several
+    #[arg(long, requires = "restore", value_name = "ID")]
+    cluster: Option<String>,
     /// Directory of the authority that has issued the certificates of a shop that was set up by hand
     #[arg(long, conflicts_with_all = ["new", "restore"], value_name = "DIR")]
     authority: Option<PathBuf>,
@@ -85,6 +94,8 @@ enum SetupCommand {
     Admit(EmptyingArgs),
     /// Remove the other machines, and go on with this one
     Alone(EmptyingArgs),
+    /// Go back to the ledger that a restore or `join` has moved aside, with its keys and settings
+    Undo,
     /// Renew the certificates that are due; a timer runs this
     Renew,
 }
@@ -106,6 +117,7 @@ pub async fn run(args: SetupArgs) -> Result<(), Failure> {
             Some((me, others)) => Machines::three(*me, others, paths::BROKER_DATA.into())?,
             None => Machines::lone(paths::BROKER_DATA.into()),
         };
+        machines.exposure().inspect(|warning| say_aside!("{warning}"));
         return files::write_below(out, &ShopFile::read(from)?.with_password(None)?, &machines);
     }
     let run = &mut Run::start(args.yes).await?;
@@ -115,6 +127,7 @@ pub async fn run(args: SetupArgs) -> Result<(), Failure> {
         Some(SetupCommand::Join { invitation }) => invitation::join(run, invitation).await,
         Some(SetupCommand::Admit(how)) => resize::admit(run, how.abandon_events).await,
         Some(SetupCommand::Alone(how)) => resize::alone(run, how.abandon_events).await,
+        Some(SetupCommand::Undo) => undo::undo(run).await,
         Some(SetupCommand::Renew) => update::renew(run).await,
     }
 }
@@ -140,13 +153,15 @@ async fn set_up(run: &mut Run, args: &SetupArgs) -> Result<(), Failure> {
     };
     if args.restore {
         if run.state.task == Some(Task::Restore) || !found::shop_runs(run).await {
-            return found::restore(run, &needed(file)?, args.until.as_deref()).await;
+            let flags = restore::Flags { until: args.until.as_deref(), cluster: args.cluster.as_deref() };
+            return restore::restore(run, &needed(file)?, flags).await;
         }
         let remedy = "To replace its ledger by a backup, first run `systemctl stop holdfast` on all its machines";
         if !run.state.is_restored {
             return Err(host::refused(format!("this machine is part of a shop that runs. {remedy}")));
         }
         say!("This shop was restored already. {remedy}.");
+        undo::announce(run);
     }
     let is_known = run.state.machines.is_some();
     if let Some(authority) = args.authority.as_deref().filter(|_| is_known) {
@@ -155,12 +170,16 @@ async fn set_up(run: &mut Run, args: &SetupArgs) -> Result<(), Failure> {
     match run.state.task {
         Some(Task::Found) => found::new_shop(run, &needed(file)?, true).await,
         Some(Task::TakeOver) => take_over::take_over(run, Some(needed(file)?), None).await,
+        Some(Task::Adopt) => reopen::adopt(run, &needed(file)?).await,
+        None if is_known && certificates::are_of_another_cluster() => reopen::adopt(run, &needed(file)?).await,
         _ if is_known => update::update(run, &needed(file)?).await,
-        _ if host::member()?.is_none() => {
-            let file = file.map_or_else(found::ask_for_settings, Ok)?;
-            found::new_shop(run, &file.with_password(None)?, args.new).await
-        }
+        _ if host::member()?.is_none() => found::new_shop(run, &or_asked(file)?, args.new).await,
         _ if args.new => Err(host::refused(format!("--new: {} holds a ledger already", paths::DATA))),
-        _ => take_over::take_over(run, file, args.authority.as_deref()).await,
+        _ if take_over::has_old_files() => take_over::take_over(run, file, args.authority.as_deref()).await,
+        _ => reopen::adopt(run, &or_asked(file)?).await,
     }
+}
+
+fn or_asked(file: Option<ShopFile>) -> Result<ShopFile, Failure> {
+    file.map_or_else(questions::ask_for_settings, Ok)?.with_password(None)
 }

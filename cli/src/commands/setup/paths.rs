@@ -5,6 +5,8 @@ pub const SHOP_FILE: &str = "/etc/holdfast/shop.toml";
 pub const DATA: &str = "/var/lib/holdfast";
 /// The state of `setup`, its lock, and the copies of files that it has replaced.
 pub const OWN: &str = "/var/lib/holdfast-setup";
+/// The `shop.toml` that this machine runs with, which an edit of that file leaves as it is.
+pub const APPLIED_FILE: &str = "/var/lib/holdfast-setup/applied.toml";
 pub const BROKER_DATA: &str = "/var/lib/nats";
 
 pub const NODE_CONFIG: &str = "/etc/holdfast/generated/node.toml";
@@ -32,4 +34,6 @@ pub const NOTIFICATIONS_KEY: &str = "/etc/holdfast/notifications-key";
 /// The public certificate: a link to certbot's, or a copy of another machine's.
 pub const PUBLIC_CERT: &str = "/etc/holdfast/nginx.pem";
 pub const PUBLIC_KEY: &str = "/etc/holdfast/nginx-key.pem";
+/// A copy of that certificate, which the node may read.
+pub const WATCHED_CERT: &str = "/etc/holdfast/generated/public.pem";
 pub const WEBROOT: &str = "/var/www/html";

@@ -1,4 +1,4 @@
-//! Turns `shop.toml` and the machines' addresses into all configuration. It reads and writes nothing.
+//! Turns `shop.toml` and the machines' addresses into all configuration. It reads and writes no file.
 
 use serde::{Deserialize, Serialize};
 use toml::{Table, Value};
@@ -17,7 +17,7 @@ const BROKER_USER: &str = "holdfast";
 /// Debian's units would not restart their daemons after a crash.
 const RESTART: &str = "[Unit]\nStartLimitIntervalSec=0\n[Service]\nRestart=always\nRestartSec=5\n";
 /// Settings of a node that `[node]` must not have, besides those that `setup` writes.
-const NOT_FOR_THE_FILE: [&str; 12] = [
+const NOT_FOR_THE_FILE: [&str; 13] = [
     "bootstrap",
     "join",
     "join-token",
@@ -28,6 +28,7 @@ const NOT_FOR_THE_FILE: [&str; 12] = [
     "peer-advertise",
     "http-tls-cert",
     "http-tls-key",
+    "proxy-cert",
     "public-url",
     "stripe-publishable-key",
 ];
@@ -98,7 +99,7 @@ pub fn files(shop: &Shop, machines: &Machines, is_open: bool) -> Result<Vec<File
         file(paths::BROKER_CONFIG, broker(shop, machines), Readers::Group("nats"), Part::Broker),
         drop_in(Part::Broker, broker_unit),
         file(paths::NODE_CONFIG, node(shop, machines)?, Readers::Group("holdfast"), Part::Node),
-        secrets(paths::NODE_VARIABLES, shop.bucket_variables(), Part::Node),
+        secrets(paths::NODE_VARIABLES, node_variables(shop), Part::Node),
         drop_in(Part::Node, node_unit(shop)),
         secrets(paths::PAYMENTS_VARIABLES, payments(shop, machines)?, Part::Payments),
         drop_in(Part::Payments, service_unit(Part::Payments, paths::PAYMENTS_VARIABLES)),
@@ -177,6 +178,13 @@ fn node(shop: &Shop, machines: &Machines) -> Result<String, Failure> {
     let read: Settings = toml::from_str(&text).map_err(|error| wrong("node", error.message()))?;
     read.resolve().map_err(|error| wrong("node", error))?;
     Ok(text)
+}
+
+/// The certificate is named by a variable, because release 0.6.0 would reject the setting in the node's file.
+fn node_variables(shop: &Shop) -> Variables {
+    let mut all = shop.bucket_variables();
+    all.insert("HOLDFAST_PROXY_CERT".into(), paths::WATCHED_CERT.into());
+    all
 }
 
 fn node_unit(shop: &Shop) -> String {

@@ -40,6 +40,7 @@ pub async fn admit(run: &mut Run, abandons_events: bool) -> Result<(), Failure> 
     if run.state.task.is_none() {
         check_invited(shop, &now, &invited).await?;
         if now.is_lone() {
+            brokers::check_reached_from(invited.machines.me, &invited.newcomers).await?;
             if !abandons_events {
                 brokers::check_may_empty(shop, &now).await?;
             }
@@ -48,6 +49,7 @@ pub async fn admit(run: &mut Run, abandons_events: bool) -> Result<(), Failure> 
                 invited.machines.me,
                 now.broker_data
             );
+            run.confirm_at_terminal("`holdfast setup alone` goes back to one machine. Grow to three?")?;
             run.state.machines = Some(invited.machines.clone());
         }
         run.begin(Task::Admit)?;
@@ -115,6 +117,7 @@ async fn add_nodes(shop: &Shop, invited: &Invited) -> Result<(), Failure> {
             if let Some(old) = invited.in_place_of.filter(|_| invited.newcomers.contains(&address)) {
                 add.args(["--in-place-of", &old.to_string()]);
             }
+            say!("  {address} copies the ledger. If that hangs, open the ports {}.", machines::PRIVATE_PORTS);
             host::run(&mut add)?;
         }
     }

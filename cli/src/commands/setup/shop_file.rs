@@ -126,6 +126,7 @@ impl ShopFile {
         })?;
         let domain = shop.domain.trim().to_ascii_lowercase();
         shop.domain = domain.trim_start_matches("https://").trim_end_matches('/').into();
+        shop.mail.server = with_scheme(shop.mail.server);
         shop.check()?;
         Ok(ShopFile { text, shop })
     }
@@ -242,6 +243,15 @@ impl Shop {
     }
 }
 
+/// Makes a URL of a mail server's bare name. The ports 25 and 587 begin without TLS, and switch to it.
+fn with_scheme(server: String) -> String {
+    match server.trim() {
+        bare if bare.is_empty() || bare.contains("://") => server,
+        bare if bare.ends_with(":587") || bare.ends_with(":25") => format!("smtp://{bare}"),
+        bare => format!("smtps://{bare}"),
+    }
+}
+
 pub fn is_bucket_setting(name: &str) -> bool {
     format!("aws_{}", name.replace('-', "_")).parse::<AmazonS3ConfigKey>().is_ok()
 }
@@ -323,7 +333,7 @@ mod tests {
             ("'your password'", "\"hunter2\\n\"", "mail.password"),
             ("'your password'", "20202", "needs quotes"),
             ("'your password'", "hunter2", "line "),
-            ("'smtps://mail.example.org'", "'mail.example.org'", "mail.server"),
+            ("'smtps://mail.example.org'", "'https://mail.example.org'", "mail.server"),
             ("'s3://bucket/holdfast'", "'bucket'", "backups.store"),
             ("secret-access-key", "secret-key", "backups.secret-key"),
             ("secret-access-key", "# secret-access-key", "backups.secret-access-key"),
@@ -334,6 +344,14 @@ mod tests {
             let message = ShopFile::parse(example().replace(right, typed)).err().expect(typed).message;
             assert!(message.contains(named) && !message.contains("hunter2") && !message.contains("20202"), "{message}");
         }
+    }
+
+    #[test]
+    fn a_bare_name_of_the_mail_server_gets_the_scheme_of_its_port() {
+        let server =
+            |typed| ShopFile::parse(example().replace("smtps://mail.example.org", typed)).unwrap().shop.mail.server;
+        assert_eq!(server("mail.example.org"), "smtps://mail.example.org");
+        assert_eq!(server("mail.example.org:587"), "smtp://mail.example.org:587");
     }
 
     #[test]

@@ -14,6 +14,7 @@ use super::machines::Machines;
 use super::paths;
 use super::render::{Part, Readers};
 use crate::failure::{Exit, Failure};
+use crate::terminal;
 
 /// How long a run waits for another one, such as the timer's, in seconds.
 const LOCK_WAIT_S: u64 = 30;
@@ -28,16 +29,19 @@ pub enum Task {
     Join,
     Admit,
     Alone,
+    Adopt,
+    Undo,
 }
 
 impl Task {
     fn command(self) -> &'static str {
         match self {
-            Task::Found | Task::TakeOver => "holdfast setup",
+            Task::Found | Task::TakeOver | Task::Adopt => "holdfast setup",
             Task::Restore => "holdfast setup --restore",
             Task::Join => "holdfast setup join FILE",
             Task::Admit => "holdfast setup admit",
             Task::Alone => "holdfast setup alone",
+            Task::Undo => "holdfast setup undo",
         }
     }
 }
@@ -58,6 +62,31 @@ pub struct Invited {
     pub file: PathBuf,
 }
 
+/// What a restore is to restore.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Restoring {
+    pub store: String,
+    pub cluster: String,
+    /// The value of `--until`. `None`: the end.
+    pub until: Option<String>,
+    /// Whether that cluster may still run elsewhere, because it has written to the store lately.
+    pub may_run: bool,
+}
+
+/// A ledger that was moved aside, with all that `undo` needs to run it again.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Former {
+    /// Its directory.
+    pub ledger: String,
+    /// In milliseconds since the Unix epoch.
+    pub moved_ms: u64,
+    /// The copies of its keys, its certificates and its `shop.toml`, by the paths of the originals.
+    pub copies: BTreeMap<String, String>,
+    /// `None`: it was set up by hand.
+    pub machines: Option<Machines>,
+    pub registered: BTreeMap<String, String>,
+}
+
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct State {
@@ -67,6 +96,11 @@ pub struct State {
     pub is_open: bool,
     pub is_restored: bool,
     pub invited: Option<Invited>,
+    /// The last restore that has begun.
+    pub restoring: Option<Restoring>,
+    /// The ledger that `undo` would put back, and the one that an unfinished `undo` is putting back.
+    pub former: Option<Former>,
+    pub returning: Option<Former>,
     /// The unfinished task, its steps that have ended, and the one that has begun.
     pub task: Option<Task>,
     pub done: BTreeSet<String>,
@@ -121,14 +155,20 @@ impl Run {
     }
 
     pub fn confirm(&self, question: &str) -> Result<(), Failure> {
-        if self.says_yes { Ok(()) } else { host::confirm(question, "--yes") }
+        if self.says_yes { Ok(()) } else { terminal::confirm(question, "--yes") }
+    }
+
+    /// Does the same for a question that scripts of earlier releases do not expect.
+    pub fn confirm_at_terminal(&self, question: &str) -> Result<(), Failure> {
+        if terminal::has_person() { self.confirm(question) } else { Ok(()) }
     }
 
     /// Fails if a task is unfinished.
     pub fn check_idle(&self) -> Result<(), Failure> {
         let Some(task) = self.state.task else { return Ok(()) };
         let step = self.state.begun.as_ref().map(|step| format!(" at \"{step}\"")).unwrap_or_default();
-        Err(refused(format!("`{}` has stopped{step}: run it again first", task.command())))
+        let way_back = if task == Task::Restore { ", or go back with `holdfast setup undo`" } else { "" };
+        Err(refused(format!("`{}` has stopped{step}: run it again first{way_back}", task.command())))
     }
 
     /// Records the beginning of a task, together with all changes of the state.

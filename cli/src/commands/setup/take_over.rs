@@ -11,7 +11,9 @@ use super::host::{self, refused};
 use super::machines::Machines;
 use super::shop_file::{Backups, Mail, Nginx, Shop, ShopFile, StripeKeys, as_settings, is_bucket_setting};
 use super::state::{Run, Task};
-use super::{apply, brokers, certificates, checks, files, members, nginx, paths, variables};
+use super::{
+    apply, brokers, certificates, changes, checks, files, members, nginx, paths, public_certificate, variables,
+};
 use crate::failure::Failure;
 
 const NODE: &str = "/etc/holdfast/node.toml";
@@ -24,6 +26,11 @@ const PROFILE: &str = "/etc/profile.d/holdfast.sh";
 const VERSION_MIN: Version = 9;
 /// The network that stands for a CDN in the shipped example.
 const NO_CDN: &str = "192.0.2.0/24";
+
+/// Returns whether this machine has the node's settings of those guides.
+pub fn has_old_files() -> bool {
+    host::exists(NODE)
+}
 
 /// Removes the files that the generated ones replace, and keeps copies.
 pub fn set_old_files_aside() -> Result<(), Failure> {
@@ -68,9 +75,7 @@ fn take_path(settings: &mut Table, name: &str, path: &str) -> Result<(), Failure
 
 impl Old {
     fn read() -> Result<Old, Failure> {
-        let text = std::fs::read_to_string(NODE).map_err(|_| {
-            refused(format!("{} holds a ledger, and there is no {NODE}: run `holdfast setup --restore`", paths::DATA))
-        })?;
+        let text = std::fs::read_to_string(NODE).map_err(host::failed(NODE))?;
         let mut bucket = as_settings("AWS_", &variables::read(NODE_VARIABLES));
         bucket.retain(|name, _| is_bucket_setting(name));
         Ok(Old {
@@ -157,7 +162,7 @@ pub async fn take_over(run: &mut Run, given: Option<ShopFile>, authority: Option
         (Some(Task::TakeOver), Some(file)) => {
             files::review(run, &file.shop, &run.machines()?)?;
             checks::changed(run, &file.shop, false).await?;
-            files::write_shop_file(&file)?;
+            changes::write(&file)?;
             file
         }
         (_, given) => begin(run, given, authority).await?,
@@ -192,6 +197,9 @@ async fn begin(run: &mut Run, given: Option<ShopFile>, authority: Option<&Path>)
     }
     let own = ShopFile::of(&old.into_shop()?).map_err(by_hand)?;
     let file = given.unwrap_or_else(|| own.clone()).with_password(None)?;
+    if own.shop.stripe()?.is_live() && !file.shop.stripe()?.is_live() {
+        return Err(changes::test_keys());
+    }
     for other in machines.others() {
         let theirs = members::get::<Json>(other, "/cluster/digest").await.unwrap_or_default();
         if theirs.as_str().is_some_and(|digest| digest != file.shop.digest()) {
@@ -212,14 +220,14 @@ async fn begin(run: &mut Run, given: Option<ShopFile>, authority: Option<&Path>)
     files::review(run, &file.shop, &machines)?;
     checks::changed(run, &file.shop, false).await?;
     apply::check_safe(run, &file.shop, &machines).await?;
-    if !certificates::link_public(&file.shop)? {
+    if !public_certificate::link(&file.shop)? {
         return Err(by_hand(format!("certbot has no certificate for {}", file.shop.domain)));
     }
     let generated = nginx::config(&file.shop, &machines, true);
     say!("Generated files replace this machine's settings, of which copies stay. These lines of {SITE} go:");
     files::only_in(&site, &generated).filter(|line| !line.starts_with('#')).for_each(|line| say!("  - {line}"));
     run.confirm("Take this machine over, and restart its parts?")?;
-    files::write_shop_file(&file)?;
+    changes::write(&file)?;
     run.state.machines = Some(machines);
     run.state.is_open = true;
     run.begin(Task::TakeOver)?;

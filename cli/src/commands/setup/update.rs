@@ -8,7 +8,7 @@ use super::host::{self, refused};
 use super::machines::Machines;
 use super::shop_file::ShopFile;
 use super::state::Run;
-use super::{apply, brokers, certificates, checks, files, members, paths};
+use super::{apply, brokers, certificates, changes, checks, files, members, paths, public_certificate};
 use crate::failure::Failure;
 
 /// Applies the file, and follows a replacement that another machine has admitted.
@@ -31,10 +31,14 @@ pub async fn update(run: &mut Run, file: &ShopFile) -> Result<(), Failure> {
         }
         None => {}
     }
+    changes::check_mode(run, shop).await?;
     files::review(run, shop, &machines)?;
     checks::changed(run, shop, false).await?;
     apply::check_safe(run, shop, &machines).await?;
-    files::write_shop_file(file)?;
+    if changes::show(shop) {
+        run.confirm_at_terminal("Apply them, and restart the parts that use them?")?;
+    }
+    changes::write(file)?;
     run.state.machines = Some(machines);
     apply::all(run, shop).await?;
     if member.is_none() {
@@ -43,6 +47,9 @@ pub async fn update(run: &mut Run, file: &ShopFile) -> Result<(), Failure> {
     }
     if let Err(failure) = apply::own_public_certificate(run, shop).await {
         say!("This machine has no public certificate of its own yet, and tries again every hour: {failure}");
+    }
+    if let Err(overdue) = public_certificate::check_renewed() {
+        say!("WARNING: {overdue}");
     }
     say!("This machine runs with {}, whose digest is {}.", paths::SHOP_FILE, shop.digest());
     Ok(())
@@ -68,9 +75,10 @@ pub async fn with_successors(mut machines: Machines, plan: &Plan) -> Result<Mach
     Ok(machines)
 }
 
-/// Renews the cluster's certificates, and gets a joined machine its own public one.
+/// Renews the cluster's certificates, gets a joined machine its own public one, and fails if that one is overdue.
 pub async fn renew(run: &mut Run) -> Result<(), Failure> {
     run.machines()?;
+    public_certificate::publish()?;
     // An unfinished task may have moved the authority aside.
     if host::exists(paths::CA) {
         certificates::renew()?;
@@ -78,7 +86,7 @@ pub async fn renew(run: &mut Run) -> Result<(), Failure> {
     if run.state.is_open && run.state.task.is_none() && host::member()?.is_some() {
         apply::own_public_certificate(run, &applied()?.shop).await?;
     }
-    Ok(())
+    public_certificate::check_renewed()
 }
 
 /// Reads `shop.toml`, and fails unless this machine runs with it.

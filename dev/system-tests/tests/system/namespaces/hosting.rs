@@ -135,7 +135,8 @@ impl Hosting {
 
     /// Runs commands on a machine, in a new shell in `/desk`. All of them must succeed.
     pub fn run(&self, machine: &str, commands: &str) {
-        let functions = ["first_sale", "growing"].map(|name| read(&format!("tests/system/namespaces/{name}.sh")));
+        let functions =
+            ["first_sale", "growing", "way_back"].map(|name| read(&format!("tests/system/namespaces/{name}.sh")));
         let script = format!("{STRICT}{}{commands}", functions.concat());
         let mut command = on_machine(machine, &self.directory.join(machine).join("root"), &script);
         // `holdfast` is the package's, not the one in /usr/local.

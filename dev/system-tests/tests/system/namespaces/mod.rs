@@ -27,6 +27,7 @@ mod site;
 mod take_over;
 mod units;
 mod update;
+mod way_back;
 
 use self::deployed::Deployed;
 

@@ -36,6 +36,7 @@ pub struct Guides {
     pub checks: String,
     pub upgrade: String,
     pub restore: String,
+    pub undo: String,
     pub invite: String,
     pub join: String,
     pub admit: String,
@@ -47,7 +48,8 @@ pub struct Guides {
 impl Guides {
     fn read() -> Guides {
         let page = |name: &str| blocks(&read(&format!("../../docs/{name}.md")));
-        let [install, open, checks, upgrade, restore] = page("selling/FIRST-SALE").try_into().expect("five blocks");
+        let [install, open, checks, upgrade, restore, undo] =
+            page("selling/FIRST-SALE").try_into().expect("six blocks");
         let [invite, join, admit, invite_successor, follow_successor, alone] =
             page("operating/GROWING").try_into().expect("six blocks");
         Guides {
@@ -56,6 +58,7 @@ impl Guides {
             checks,
             upgrade,
             restore,
+            undo,
             invite,
             join,
             admit,

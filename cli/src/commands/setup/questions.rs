@@ -1,0 +1,113 @@
+//! Asks for the settings of a new shop.
+
+use std::path::Path;
+
+use toml::Table;
+
+use super::shop_file::{Backups, Mail, Shop, ShopFile, StripeKeys};
+use super::{changes, paths};
+use crate::failure::Failure;
+use crate::terminal;
+
+/// How often a person may correct an answer at once. An earlier answer may be the wrong one.
+const CORRECTIONS_MAX: usize = 2;
+
+/// A question, whether its answer is a secret, and where the answer belongs.
+type Question = (&'static str, bool, fn(&mut Shop, &str));
+
+const QUESTIONS: [Question; 14] = [
+    ("The shop's domain, such as tickets.example.org", false, |shop, it| shop.domain = it.trim().into()),
+    ("Your email address for Let's Encrypt, whose terms you accept", false, |shop, it| shop.email = it.trim().into()),
+    ("Stripe's publishable key", false, |shop, it| {
+        shop.stripe.publishable_key = it.trim().into();
+        shop.stripe.secret_key = if it.contains("_test_") { "sk_test_1" } else { "sk_live_1" }.into();
+    }),
+    ("Stripe's secret key", true, |shop, it| shop.stripe.secret_key = it.trim().into()),
+    ("The webhook's signing secret", true, |shop, it| shop.stripe.signing_secret = it.trim().into()),
+    ("The mail server, such as mail.example.org", false, |shop, it| shop.mail.server = it.trim().into()),
+    ("Its user", false, |shop, it| {
+        shop.mail.user = it.trim().into();
+        shop.mail.password = it.trim().into();
+    }),
+    ("Its password", true, |shop, it| shop.mail.password = it.into()),
+    ("The sender, such as Example Theatre <tickets@example.org>", false, |shop, it| shop.mail.from = it.trim().into()),
+    ("The bucket for backups, such as s3://bucket/holdfast", false, |shop, it| shop.backups.store = it.trim().into()),
+    ("Its endpoint, such as https://s3.example.org", false, |shop, it| set_bucket(shop, "endpoint", it)),
+    ("Its region, such as us-east-1", false, |shop, it| set_bucket(shop, "region", it)),
+    ("Its access key's id", false, |shop, it| set_bucket(shop, "access-key-id", it)),
+    ("Its secret access key", true, |shop, it| set_bucket(shop, "secret-access-key", it)),
+];
+
+fn set_bucket(shop: &mut Shop, name: &str, answer: &str) {
+    shop.backups.bucket.insert(name.into(), answer.trim().into());
+}
+
+/// Returns valid settings, which the answers replace one by one. So each answer can be checked at once.
+fn placeholders() -> Shop {
+    let keys = ["access-key-id", "secret-access-key"].map(|name| (name.to_string(), "1".into()));
+    Shop {
+        domain: "example.org".into(),
+        email: "help@example.org".into(),
+        stripe: StripeKeys {
+            publishable_key: "pk_live_1".into(),
+            secret_key: "sk_live_1".into(),
+            signing_secret: "whsec_1".into(),
+        },
+        mail: Mail {
+            server: "smtps://example.org".into(),
+            user: String::new(),
+            password: String::new(),
+            from: "help@example.org".into(),
+        },
+        backups: Backups { store: "s3://bucket".into(), bucket: Table::from_iter(keys) },
+        broker: Default::default(),
+        nginx: Default::default(),
+        node: Table::new(),
+        payments: Table::new(),
+        notifications: Table::new(),
+    }
+}
+
+/// Asks for the settings. They are saved even if one is wrong, so that nobody types them twice.
+pub fn ask_for_settings() -> Result<ShopFile, Failure> {
+    say!("These settings go into {}, where you can change them.", paths::SHOP_FILE);
+    let corrections = if terminal::has_person() { CORRECTIONS_MAX } else { 0 };
+    let shop = answers(corrections, terminal::ask)?;
+    changes::write(&ShopFile { text: shop.to_toml(), shop })?;
+    ShopFile::read(Path::new(paths::SHOP_FILE))
+}
+
+fn answers(corrections: usize, mut ask: impl FnMut(&str, bool) -> Option<String>) -> Result<Shop, Failure> {
+    let ended = || Failure::usage("the input has ended: answer in a terminal, or name a file with --from");
+    let mut shop = placeholders();
+    for (question, is_secret, set) in QUESTIONS {
+        let was_valid = ShopFile::of(&shop).is_ok();
+        let question = format!("{question}{}:", if is_secret { " (not shown)" } else { "" });
+        for attempt in 0..=corrections {
+            set(&mut shop, &ask(&question, is_secret).ok_or_else(ended)?);
+            match ShopFile::of(&shop) {
+                Err(failure) if was_valid && attempt < corrections => say!("  {failure}"),
+                _ => break,
+            }
+        }
+    }
+    Ok(shop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::commands::setup::shop_file::example;
+
+    #[test]
+    fn a_wrong_answer_is_corrected_at_once() {
+        let example = example();
+        let mut typed: Vec<&str> = example.lines().filter_map(|line| line.split('\'').nth(1)).collect();
+        for (at, wrong) in [(9, "bucket"), (3, "pk_live_of_yours"), (0, "tickets")] {
+            typed.insert(at, wrong);
+        }
+        let mut typed = typed.into_iter().map(String::from);
+        let shop = answers(CORRECTIONS_MAX, |_, _| typed.next()).unwrap();
+        assert!(shop == ShopFile::parse(example.clone()).unwrap().shop, "{}", shop.to_toml());
+    }
+}

@@ -1,0 +1,258 @@
+//! `holdfast setup --restore`: makes a shop of one machine from the backups.
+//!
+//! It chooses the backup before it stops anything, and records the ledger that it moves aside for [`undo`](super::undo).
+
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use holdfast_raft::archive::{ArchiveStore, Reach, Until};
+
+use super::host::{self, refused};
+use super::machines::{self, Machines};
+use super::shop_file::{Shop, ShopFile};
+use super::state::{Restoring, Run, Task};
+use super::{apply, changes, checks, files, paths, reopen, take_over, undo};
+use crate::backup::catalog::{Catalog, time};
+use crate::backup::plan::{Plan, Wanted, parse_until};
+use crate::backup::restore::REVOCATIONS;
+use crate::backup::store::now_ms;
+use crate::backup::{Store, given_up};
+use crate::failure::Failure;
+
+const MOVING_ASIDE: &str = "Moving the earlier ledger aside";
+/// A cluster that has written to the store within this time may still run, in milliseconds.
+const LATELY_MS: u64 = 600_000;
+/// A leader that runs notices a restore within this time, and makes a backup.
+const SIGN_OF_LIFE_WAIT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_secs(3);
+
+/// The values of `--until` and `--cluster`.
+#[derive(Clone, Copy)]
+pub struct Flags<'a> {
+    pub until: Option<&'a str>,
+    pub cluster: Option<&'a str>,
+}
+
+impl Restoring {
+    /// Returns whether a repeated command means this restore. Without `--until`, it keeps a ledger that is restored.
+    fn is_meant(&self, store: &str, flags: Flags, is_restored: bool) -> bool {
+        let parsed = |until: Option<&str>| until.and_then(|until| parse_until(until).ok()).unwrap_or(Until::End);
+        self.store == store
+            && flags.cluster.is_none_or(|wanted| self.cluster.starts_with(&wanted.trim().to_ascii_lowercase()))
+            && (flags.until.is_none() && is_restored || parsed(flags.until) == parsed(self.until.as_deref()))
+    }
+}
+
+/// Restores, or finishes that.
+pub async fn restore(run: &mut Run, file: &ShopFile, flags: Flags<'_>) -> Result<(), Failure> {
+    let shop = &file.shop;
+    let is_begun = run.state.task == Some(Task::Restore);
+    let machines = if is_begun { run.machines()? } else { Machines::lone(machines::unused_broker_data()) };
+    if !is_begun {
+        changes::check_mode(run, shop).await?;
+    }
+    files::review(run, shop, &machines)?;
+    checks::changed(run, shop, true).await?;
+    let store = checks::open_store(shop).await?;
+    let is_restored = is_begun && run.state.done.contains(MOVING_ASIDE) && host::cluster_in(paths::DATA).is_some();
+    let earlier = run.state.restoring.clone().filter(|earlier| is_begun && earlier.store == shop.backups.store);
+    let is_outdated = is_restored && running_parent(&store).await?.is_some();
+    let restoring = match earlier {
+        Some(earlier) if earlier.is_meant(&shop.backups.store, flags, is_restored) && !is_outdated => {
+            let until = earlier.until.as_ref().map_or("its end".into(), |until| format!("--until {until}"));
+            say!("The restore of cluster {} up to {until} goes on. Another --until begins it again.", earlier.cluster);
+            changes::write(file)?;
+            earlier
+        }
+        earlier => {
+            // The backups of the unfinished restore would be the default by now.
+            let cluster = flags.cluster.or(earlier.as_ref().map(|earlier| earlier.cluster.as_str()));
+            let until = flags.until.or(earlier.as_ref().filter(|_| is_outdated).and_then(|it| it.until.as_deref()));
+            begin(run, file, &store, Flags { until, cluster }, is_restored).await?
+        }
+    };
+    run.once(MOVING_ASIDE, async |run| {
+        reopen::close()?;
+        take_over::set_old_files_aside()?;
+        apply::set_cluster_aside(run)
+    })
+    .await?;
+    run.once("Restoring the ledger", async |_| restore_ledger(shop, &restoring)).await?;
+    if restoring.may_run {
+        let wait = async |_: &mut Run| check_parent_is_off(&store, SIGN_OF_LIFE_WAIT).await;
+        run.once("Watching the store for a minute, in case the old server still runs", wait).await?;
+    }
+    reopen::start(run, shop).await?;
+    check_parent_is_off(&store, Duration::ZERO).await.or_else(reopen::stop_if_refused)?;
+    apply::open(run, shop).await?;
+    run.once("Recording that this cluster is the shop", async |_| give_up_relatives(&store).await).await?;
+    run.state.is_restored = true;
+    run.finish()?;
+    say!("The shop is open at {}. {REVOCATIONS}", shop.public_url());
+    say!("`holdfast keys list` shows the keys of the old machines, which you can retire.");
+    undo::announce(run);
+    Ok(())
+}
+
+/// Checks all that it can, asks, and records the restore. `is_restored`: an unfinished one has its ledger already.
+async fn begin(
+    run: &mut Run,
+    file: &ShopFile,
+    store: &Store,
+    flags: Flags<'_>,
+    is_restored: bool,
+) -> Result<Restoring, Failure> {
+    let shop = &file.shop;
+    if Catalog::read(store).await?.entries.is_empty() {
+        return Err(refused(format!("{} has no backup", shop.backups.store)));
+    }
+    let until = flags.until.map(parse_until).transpose().map_err(Failure::usage)?;
+    let plan = Plan::make(store, Wanted { backup: None, cluster: flags.cluster, until }).await?;
+    plan.check_reach(store).await?;
+    check_room(plan.manifest.bytes())?;
+    if apply::check_serves(shop, None).await.is_ok() {
+        let url = shop.public_url();
+        return Err(refused(format!("{url} still sells, from another machine. Stop that one first")));
+    }
+    let aside = host::ledger_aside()?;
+    changes::show(shop);
+    let is_begun = run.state.task == Some(Task::Restore);
+    let own = host::cluster_in(paths::DATA);
+    if let Some(aside) = aside {
+        say!("This machine's ledger is moved to {aside}.");
+        if !is_begun && own.as_ref().is_some_and(|own| !plan.catalog.are_related(own, plan.cluster())) {
+            say!("WARNING: the backups in {} are those of another shop than that ledger.", shop.backups.store);
+        }
+    }
+    let written_ms = last_written_ms(store, &plan).await?;
+    say!("Cluster {} has last written to the store at {}.", plan.cluster(), time(written_ms));
+    let question = format!(
+        "Sales after {} will be missing, and two shops would sell the same tickets. Are all other machines of this one \
+         off for good?",
+        time(reached_ms(store, &plan).await?)
+    );
+    if is_begun { run.confirm_at_terminal(&question) } else { run.confirm(&question) }?;
+
+    if is_restored {
+        apply::stop_cluster()?;
+        if let Err(failure) = undo::give_up(own.as_deref(), None).await {
+            say!("  The store does not know that the unfinished restore is given up: {failure}");
+        }
+    } else if !is_begun {
+        run.state.former = undo::record(run)?;
+    }
+    changes::write(file)?;
+    let former = run.state.former.as_ref().and_then(|former| host::cluster_in(&former.ledger));
+    let was_here = [own, former].iter().flatten().any(|cluster| cluster == plan.cluster());
+    let restoring = Restoring {
+        store: shop.backups.store.clone(),
+        cluster: plan.cluster().into(),
+        until: flags.until.map(String::from),
+        may_run: !was_here && now_ms().saturating_sub(written_ms) < LATELY_MS,
+    };
+    run.state.restoring = Some(restoring.clone());
+    run.state.machines = Some(Machines::lone(machines::unused_broker_data()));
+    run.state.invited = None;
+    run.state.is_open = false;
+    run.begin(Task::Restore)?;
+    undo::announce(run);
+    Ok(restoring)
+}
+
+fn check_room(bytes: u64) -> Result<(), Failure> {
+    let data = Path::new(paths::DATA);
+    let Some(disk) = data.ancestors().find_map(|path| rustix::fs::statvfs(path).ok()) else { return Ok(()) };
+    let [free, needed] = [disk.f_bavail.saturating_mul(disk.f_frsize), bytes].map(|bytes| bytes >> 20);
+    match free < needed {
+        true => {
+            Err(Failure::cannot_start(format!("{}: the backup needs {needed} MiB, and {free} are free", paths::DATA)))
+        }
+        false => Ok(()),
+    }
+}
+
+async fn last_written_ms(store: &Store, plan: &Plan) -> Result<u64, Failure> {
+    let backups = plan.catalog.of(plan.cluster()).map(|entry| entry.written_ms);
+    Ok(backups.chain(plan.catalog.archived_ms(store, plan.cluster()).await?).max().unwrap_or(0))
+}
+
+/// Returns the time after which sales will be missing. For an entry, only the end of the segment before it is known.
+async fn reached_ms(store: &Store, plan: &Plan) -> Result<u64, Failure> {
+    let backup = plan.manifest.position();
+    let mut segments = plan.archive(store).list(backup.index + 1).await?;
+    if let Some(Until::Index(index)) = plan.until {
+        segments.retain(|segment| segment.last <= index);
+    }
+    let end_ms = Reach::of(&segments, backup).end.time_ms;
+    Ok(if let Some(Until::Time(until_ms)) = plan.until { until_ms.min(end_ms) } else { end_ms })
+}
+
+fn restore_ledger(shop: &Shop, restoring: &Restoring) -> Result<(), Failure> {
+    // An unfinished restore has no member yet, and begins again.
+    if host::cluster_in(paths::DATA).is_some() {
+        return Ok(());
+    }
+    host::make_directory(Path::new(paths::DATA), 0o700)?;
+    host::give(paths::DATA, "holdfast")?;
+    let Restoring { store, cluster, until, .. } = restoring;
+    let words = ["backup", "restore", "--json", "--from", store, "--cluster", cluster, "--data", paths::DATA];
+    let mut command = host::holdfast(&words, &shop.bucket_variables());
+    let (user, group) = host::ids("holdfast")?;
+    let report = host::run(command.args(until.iter().flat_map(|until| ["--until", until])).uid(user).gid(group))?;
+    let report: serde_json::Value = serde_json::from_str(&report).unwrap_or_default();
+    say!("  Sales after {} are missing.", report["time"].as_str().unwrap_or("the last backup"));
+    Ok(())
+}
+
+/// Returns the cluster from which this machine's ledger was restored, if it has written to the store since.
+async fn running_parent(store: &Store) -> Result<Option<String>, Failure> {
+    let catalog = Catalog::read(store).await?;
+    let Some(origin) = host::cluster_in(paths::DATA).and_then(|own| catalog.origin(&own)) else { return Ok(None) };
+    let has_written = catalog.has_parent_backed_up(origin) || catalog.has_parent_written(store, origin, 0).await?;
+    Ok(has_written.then(|| origin.parent.cluster_id.clone()))
+}
+
+/// Fails if that cluster has written, or does so within `wait`.
+async fn check_parent_is_off(store: &Store, wait: Duration) -> Result<(), Failure> {
+    let began = Instant::now();
+    loop {
+        if let Some(parent) = running_parent(store).await? {
+            return Err(refused(format!(
+                "cluster {parent} has written to the store since this restore, so its server still runs. Stop that one \
+                 and run this again, which then includes its last sales. Or give up with `holdfast setup undo`"
+            )));
+        }
+        if began.elapsed() >= wait {
+            return Ok(());
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// Keeps the shop's other clusters from selling after a boot, and from being the default of a later restore.
+async fn give_up_relatives(store: &Store) -> Result<(), Failure> {
+    let Some(own) = host::cluster_in(paths::DATA) else { return Ok(()) };
+    let catalog = Catalog::read(store).await?;
+    let is_relative = |other: &&str| *other != own && catalog.are_related(other, &own);
+    given_up::record(store, &Vec::from_iter(catalog.clusters().into_iter().filter(is_relative)), &own).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn another_time_cluster_or_store_begins_a_restore_again() {
+        let until = Some("2027-03-01T19:30:00Z");
+        let begun =
+            Restoring { store: "/a".into(), cluster: "abcd".into(), until: until.map(Into::into), may_run: false };
+        let goes_on = |store, until, cluster, is_restored| begun.is_meant(store, Flags { until, cluster }, is_restored);
+        assert!(goes_on("/a", Some("2027-03-01T20:30:00+01:00"), Some("AB"), false) && goes_on("/a", None, None, true));
+        for other in ["2027-03-01T19:31:00Z", "end", "17"] {
+            assert!(!goes_on("/a", Some(other), None, true), "{other}");
+        }
+        assert!(!goes_on("/a", until, Some("cd"), true) && !goes_on("/b", until, None, true));
+        assert!(!goes_on("/a", None, None, false), "a ledger that is not restored yet gets everything");
+    }
+}

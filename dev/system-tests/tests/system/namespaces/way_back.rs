@@ -1,0 +1,51 @@
+//! An operator's mistakes with `holdfast setup`, after each of which the former shop sells again. `way_back.sh` has the
+//! steps.
+
+use super::servers::{FIRST, SECOND, Servers};
+
+const NEW: &str = "holdfast setup --from /desk/shop.toml --new\nsell_a_ticket; touch /desk/accepted\n";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_wrong_file_or_restore_is_undone() {
+    let test = "namespaces::way_back::a_wrong_file_or_restore_is_undone";
+    let Some((servers, guides)) = Servers::start(test).await else { return };
+    servers.on(FIRST, &format!("{}{NEW}fails_with 'nothing to undo' {}", guides.install, guides.undo));
+    servers.on(FIRST, "keeps_the_former_settings; reports_its_public_certificate");
+    servers.on(FIRST, "note_the_time; buy first; stop_the_shop; changes_nothing_for_a_wrong_restore");
+    servers.on(FIRST, &format!("begins_a_restore_again\n{}is_the_former_cluster", guides.undo));
+    servers.visit("buy after-unfinished; nothing_is_lost");
+
+    servers.on(FIRST, &format!("stop_the_shop; is_interrupted_at_once\n{}is_the_former_cluster", guides.undo));
+    servers.on(
+        FIRST,
+        "stop_the_shop; holdfast setup --restore --yes --until $(cat /desk/time); fails_with '' is_the_former_cluster",
+    );
+    servers.on(FIRST, &format!("KILLS=25 {}is_the_former_cluster", guides.undo));
+    servers.on(FIRST, "systemctl restart holdfast; serves_the_whole_shop; keeps_its_secrets");
+    servers.visit("buy after-finished; nothing_is_lost");
+    servers.on(FIRST, &format!("{0}fails_with '' is_the_former_cluster\n{0}is_the_former_cluster", guides.undo));
+
+    servers.on(FIRST, &format!("is_removed_and_purged\n{}holdfast setup --from /desk/shop.toml", guides.install));
+    servers.on(FIRST, "is_the_former_cluster; serves_the_whole_shop");
+    servers.visit("buy after-purge; nothing_is_lost");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_one_of_two_servers_sells() {
+    let test = "namespaces::way_back::only_one_of_two_servers_sells";
+    let Some((mut servers, guides)) = Servers::start(test).await else { return };
+    servers.on(FIRST, &format!("{}{NEW}note_the_time", guides.install));
+    let address = servers.rent(SECOND);
+    servers.copy("/etc/holdfast/shop.toml", FIRST, SECOND);
+    servers.on(SECOND, &format!("{}fails_with 'still sells' {}", guides.install, guides.restore));
+    servers.hosting.withdraw_records(&[FIRST.name]);
+    servers.hosting.add_record(address);
+    servers
+        .on(SECOND, &format!("fails_with 'still runs' {}fails_with '' systemctl is-active holdfast", guides.restore));
+
+    servers.on(FIRST, "systemctl stop holdfast");
+    servers.on(SECOND, &format!("{}serves_the_whole_shop", guides.restore));
+    servers.on(FIRST, "fails_with 'has replaced this one' holdfast setup; here /readyz | grep 'not ready'");
+    servers.on(SECOND, &format!("{}fails_with '' systemctl is-active holdfast", guides.undo));
+    servers.on(FIRST, "systemctl restart holdfast; eventually here /healthz --fail; is_the_former_cluster");
+}
