@@ -13,6 +13,8 @@ use crate::support::{TestDir, WAIT, cluster, holdfast, http, program, text};
 
 /// Timeout for a script, in seconds: longer than it takes on a busy machine.
 const SCRIPT_S: &str = "600";
+/// The functions that the hidden commands of the manual call.
+const FUNCTIONS: &str = include_str!("operating.sh");
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -25,20 +27,36 @@ pub fn manual() -> String {
 }
 
 /// Returns the blocks of commands in a page.
+///
+/// A line `<!-- test: COMMANDS -->` has commands that no operator should type, such as those that cause a failure. It
+/// belongs to the block that it follows directly, or else to the next one. If it begins with `||`, it continues a line.
 pub fn blocks(page: &str) -> Vec<String> {
-    let (mut blocks, mut inside) = (Vec::new(), false);
+    let mut blocks: Vec<String> = Vec::new();
+    let (mut is_inside, mut follows_block, mut next) = (false, false, String::new());
     for line in page.lines() {
-        match (inside, line) {
-            (false, "```sh") => {
-                inside = true;
-                blocks.push(String::new());
+        let hidden = line.strip_prefix("<!-- test: ").and_then(|rest| rest.strip_suffix(" -->"));
+        match (is_inside, line, hidden) {
+            (false, "```sh", _) => {
+                is_inside = true;
+                blocks.push(std::mem::take(&mut next));
             }
-            (true, "```") => inside = false,
-            (true, command) => *blocks.last_mut().expect("the block") += &format!("{command}\n"),
-            _ => {}
+            (true, "```", _) => (is_inside, follows_block) = (false, true),
+            (true, command, _) => append(blocks.last_mut().expect("the block"), command),
+            (false, _, Some(command)) if follows_block => append(blocks.last_mut().expect("the block"), command),
+            (false, _, Some(command)) => append(&mut next, command),
+            (false, _, None) => follows_block = false,
         }
     }
+    blocks.extend(Some(next).filter(|rest| !rest.is_empty()));
     blocks
+}
+
+fn append(block: &mut String, command: &str) {
+    if command.starts_with("||") {
+        block.pop();
+        block.push(' ');
+    }
+    *block += &format!("{command}\n");
 }
 
 /// Returns the commands of all blocks as one script, which prints the name of each section.
@@ -48,7 +66,7 @@ pub fn script(page: &str) -> String {
         format!("echo '## {title}' >&2\n{}", blocks(section).concat())
     });
     let begin = blocks(page.split("\n## ").next().unwrap_or_default()).concat();
-    begin + &sections.collect::<String>()
+    format!("{FUNCTIONS}{begin}{}", sections.collect::<String>())
 }
 
 /// Replaces each address of a script by the one that `address` returns for its port.
@@ -98,6 +116,16 @@ pub fn run(script: &str, dir: &Path, programs: &Path, variables: &[(&str, &str)]
         .status()
         .expect("bash");
     assert!(status.success(), "{status}: {}", text(&fs::read(log).expect("its output")));
+}
+
+#[test]
+fn the_manual_shows_no_command_that_only_serves_its_test() {
+    let manual = manual();
+    let shown: Vec<&str> = manual.lines().filter(|line| !line.starts_with("<!--")).collect();
+    for line in blocks(&shown.join("\n")).concat().lines() {
+        let is_for_operators = ["holdfast ", "export ", "    --"].iter().any(|start| line.starts_with(start));
+        assert!(is_for_operators && !line.contains(['|', ';', '!']), "{line}");
+    }
 }
 
 #[test]

@@ -21,7 +21,7 @@ until holdfast health --live --http 127.0.0.1:3005; do sleep 0.2; done
 holdfast cluster add 127.0.0.1:5005 --learner
 holdfast cluster transfer "$(id_of 4101)"
 holdfast cluster replace "$(id_of 4103)" --by "$(id_of 4005)" --wait 30
-kill $NODE3; wait $NODE3 || true
+stop node-3 || true
 KEY5=$(holdfast keys list --json --operator 127.0.0.1:5005 | python3 -c 'import json,sys; print(json.load(sys.stdin)["signing"])')
 until holdfast keys list | grep -F -e "$KEY5"; do sleep 0.2; done
 
@@ -29,7 +29,7 @@ until holdfast keys list | grep -F -e "$KEY5"; do sleep 0.2; done
 GONE=$(id_of 4005)
 kill $NODE5; wait $NODE5
 rm -r node-3
-holdfast serve --data node-3 --http 127.0.0.1:3003 --peer 127.0.0.1:4103 --operator 127.0.0.1:5003 & NODE3=$!
+holdfast serve --data node-3 --http 127.0.0.1:3003 --peer 127.0.0.1:4103 --operator 127.0.0.1:5003 &
 until holdfast health --live --http 127.0.0.1:3003; do sleep 0.2; done
 holdfast cluster add 127.0.0.1:5003 --in-place-of "$GONE"
 until holdfast cluster status --json | grep -q '"faults_tolerated_now":1'; do sleep 0.2; done
