@@ -4,16 +4,15 @@
 //! ignores that. There a stream can be created only while the outbox still has event 1; otherwise the relay reports it.
 //! Both have everything else that is used here.
 //!
-//! The client does not reconnect by itself. The caller reconnects and reads the stream's state again, so nothing in
-//! flight continues unnoticed. JetStream acknowledges before it syncs, so acknowledged messages may have been lost by
-//! then.
+//! A connection that was lost once fails every later call, although the client tries once to reconnect, which cannot be
+//! turned off. The caller opens another connection and reads the stream's state again, so nothing in flight continues
+//! unnoticed. JetStream acknowledges before it syncs, so acknowledged messages may have been lost by then.
 
 mod choice;
 mod login;
 mod pull;
 mod stats;
 mod stream;
-mod tls;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -105,6 +104,7 @@ impl Nats {
             .name("holdfast")
             .connection_timeout(CONNECT_TIMEOUT)
             .max_reconnects(1)
+            .ignore_discovered_servers()
             .event_callback(move |event| {
                 if matches!(event, Event::Disconnected | Event::Closed) {
                     lost.send_replace(true);
@@ -129,13 +129,14 @@ impl Nats {
                     .map_err(|error| BrokerError::Misconfigured(format!("CA file {}: {error}", path.display())))?;
                 options.require_tls(true).add_root_certificates(path.clone())
             }
-            None => options,
+            // The URL and the server decide. Otherwise the name below would require TLS.
+            None => options.tls_optional(),
         };
         let (options, target) = match address {
             Some(address) => {
                 let target = format!("{}://{address}", server.scheme()).parse::<ServerAddr>();
                 let target = target.map_err(|error| BrokerError::Unavailable(format!("{address}: {error}")))?;
-                (options.tls_client_config(tls::expecting(server.host(), self.ca.clone())), target)
+                (options.tls_server_name(server.host()), target)
             }
             None => (options, server.clone()),
         };
@@ -163,6 +164,9 @@ fn no_connection(server: &ServerAddr, error: &ConnectError) -> BrokerError {
     match error.kind() {
         ConnectErrorKind::Authentication | ConnectErrorKind::AuthorizationViolation => BrokerError::Refused(format!(
             "{name}: {text}: give a user and their password in the URL, or a credentials file, that it accepts"
+        )),
+        ConnectErrorKind::Tls if text.contains("does not offer") => BrokerError::Refused(format!(
+            "{name}: the server offers no TLS: turn it on there, or use a nats:// URL without a CA file"
         )),
         // Handshake failures surface as I/O errors.
         kind if kind == ConnectErrorKind::Tls || text.contains("certificate") => BrokerError::Refused(format!(

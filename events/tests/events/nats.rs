@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_events::broker::{Message, SharedBroker, ledger_stream};
+use holdfast_events::broker::{Broker, Message, SharedBroker, ledger_stream};
 use holdfast_events::nats::Nats;
 use holdfast_measure::wait::until;
 use holdfast_relay::publisher::{Phase, Settings};
@@ -177,4 +177,24 @@ async fn a_failure_stays_visible_until_an_event_is_stored() {
     jetstream.update_stream(config).await.expect("no limit");
     relay.has_published(5).await;
     assert_eq!(relay.relay.status().trouble, None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
+async fn an_address_behind_a_name_needs_a_certificate_for_that_name_unless_there_is_no_tls() {
+    // Nothing listens at the URL itself, so only the addresses behind its name can succeed.
+    let connect = async |server: &Server, ca: Option<&std::path::Path>| {
+        let nats = Nats::new(&["nats://localhost:1".into()], None).expect("an address");
+        let connection = nats.trusting(ca).resolving_to(vec![server.address(); 2]).connect().await;
+        connection.map(drop).map_err(|error| error.to_string())
+    };
+    let Some((ours, ca)) = Server::with_tls("localhost") else { return };
+    until("its name is accepted", async || connect(&ours, Some(&ca)).await.is_ok()).await;
+    assert!(connect(&ours, None).await.unwrap_err().contains("set the CA file"));
+    let (other, other_ca) = Server::with_tls("other").expect("it is installed");
+    let is_rejected = |error: String| error.contains("set the CA file");
+    until("another name is rejected", async || connect(&other, Some(&other_ca)).await.is_err_and(is_rejected)).await;
+    let plain = Server::start(VERSIONS[0]).await.expect("it is installed");
+    assert_eq!(connect(&plain, None).await, Ok(()));
+    assert!(connect(&plain, Some(&ca)).await.unwrap_err().contains("offers no TLS"));
 }

@@ -78,6 +78,20 @@ impl Server {
         Some(server)
     }
 
+    /// Starts a server that requires TLS, with a self-signed certificate for `name`. Returns that certificate's file too.
+    pub fn with_tls(name: &str) -> Option<(Server, PathBuf)> {
+        let mut server = Server::launched(installed(VERSIONS[0])?, Vec::new());
+        server.kill();
+        let signed = rcgen::generate_simple_self_signed([name.to_string()]).expect("a certificate");
+        let [cert, key] = ["cert.pem", "key.pem"].map(|file| server.directory.path().join(file));
+        std::fs::write(&cert, signed.cert.pem()).expect("written");
+        std::fs::write(&key, signed.signing_key.serialize_pem()).expect("written");
+        server.flags =
+            vec!["--tls".into(), format!("--tlscert={}", cert.display()), format!("--tlskey={}", key.display())];
+        server.launch();
+        Some((server, cert))
+    }
+
     fn launched(program: PathBuf, flags: Vec<String>) -> Server {
         let directory = tempfile::tempdir().expect("a directory");
         // A server that chooses its own port never reports it if its listeners take more than five seconds to open.
