@@ -31,6 +31,7 @@ mod entry_timing;
 pub mod failpoint;
 mod failure_detector;
 pub mod fault;
+pub mod fitness;
 pub mod format;
 pub mod identity;
 pub mod inspect;

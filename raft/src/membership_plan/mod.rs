@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use holdfast_ledger::version::{Version, Versions};
 use serde::{Deserialize, Serialize};
 
+use crate::fitness::{Condition, Unfitness};
 use crate::types::{Intent, NodeId, NodeRecord};
 use crate::version::{Build, reads_weak_members, reports_fitness};
 
@@ -204,30 +205,6 @@ pub struct Plan {
     pub refusal: Option<ChangeRefusal>,
 }
 
-/// Why a live member cannot be relied on fully, the mildest reason first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Weakness {
-    /// It catches up, and lacks entries that the leader has had for a while. It cannot take over leadership.
-    Behind,
-    /// It is stopping, or about to be removed. It still agrees to a change, but is not counted after it.
-    Draining,
-    /// It responds, but receives no entries.
-    Stalled,
-}
-
-/// Why a live member would take no writes as the leader, the mildest reason first. It still counts as a spare.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Unfitness {
-    /// It has not applied entries that were committed a while ago. It lacks this many in all.
-    Applying { entries: u64 },
-    /// It has not responded to the request for its report.
-    Silent,
-    /// Its clock has not agreed with a majority since it started.
-    NoTime,
-    /// It cannot make the new connections on which a leader replicates.
-    NoLinks,
-}
-
 /// The leader's knowledge of the members.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct View {
@@ -236,9 +213,8 @@ pub struct View {
     pub nodes: BTreeMap<NodeId, NodeRecord>,
     /// Members that have responded to the leader within an election timeout, and the leader itself.
     pub live: BTreeSet<NodeId>,
-    pub weaknesses: BTreeMap<NodeId, Weakness>,
-    /// The members that could not serve as the leader, once they were asked. One of an older build counts as fit.
-    pub unfit: BTreeMap<NodeId, Unfitness>,
+    /// What is known against the members. One of an older build reports less, and counts as fit in the rest.
+    pub conditions: BTreeMap<NodeId, Condition>,
     /// The number of entries that each member is behind the leader.
     pub lag_entries: BTreeMap<NodeId, u64>,
     pub leader: NodeId,
@@ -258,6 +234,16 @@ struct Goal {
 
 fn quorum(voters: usize) -> usize {
     voters / 2 + 1
+}
+
+/// Returns whether a live member stores entries, and so can agree to a change.
+fn stores(condition: Condition) -> bool {
+    !condition.is_stalled
+}
+
+/// Returns whether a live member can also be relied on after a change. It need not be fit to lead.
+fn is_spare(condition: Condition) -> bool {
+    stores(condition) && !condition.is_draining
 }
 
 impl View {
@@ -289,9 +275,13 @@ impl View {
         self.nodes.keys().copied().collect()
     }
 
-    /// Counts the live nodes among `ids` that have neither this weakness nor a worse one.
-    fn better_than(&self, weakness: Weakness, ids: &BTreeSet<NodeId>) -> usize {
-        ids.intersection(&self.live).filter(|id| self.weaknesses.get(id).is_none_or(|own| *own < weakness)).count()
+    fn condition(&self, id: NodeId) -> Condition {
+        self.conditions.get(&id).copied().unwrap_or_default()
+    }
+
+    /// Counts the live nodes among `ids` whose condition `counts`.
+    fn count(&self, ids: &BTreeSet<NodeId>, counts: fn(Condition) -> bool) -> usize {
+        ids.intersection(&self.live).filter(|id| counts(self.condition(**id))).count()
     }
 
     /// Returns whether the live voters are a quorum without `node_id`.
@@ -306,9 +296,7 @@ impl View {
             members,
             voters: configs.iter().flatten().copied().collect(),
             faults_tolerated: least(&|voters| voters.len().saturating_sub(quorum(voters.len()))),
-            faults_tolerated_now: least(&|voters| {
-                self.better_than(Weakness::Draining, voters).saturating_sub(quorum(voters.len()))
-            }),
+            faults_tolerated_now: least(&|voters| self.count(voters, is_spare).saturating_sub(quorum(voters.len()))),
         }
     }
 
@@ -321,11 +309,11 @@ impl View {
     }
 
     fn working(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
-        match self.weaknesses.get(&node_id) {
+        match self.condition(node_id) {
             _ if !self.live.contains(&node_id) => Err(ChangeRefusal::NotLive { node_id }),
-            Some(Weakness::Draining) => Err(ChangeRefusal::Draining { node_id }),
-            Some(Weakness::Stalled) => Err(ChangeRefusal::Stalled { node_id }),
-            Some(Weakness::Behind) | None => Ok(()),
+            Condition { is_stalled: true, .. } => Err(ChangeRefusal::Stalled { node_id }),
+            Condition { is_draining: true, .. } => Err(ChangeRefusal::Draining { node_id }),
+            _ => Ok(()),
         }
     }
 
@@ -333,25 +321,22 @@ impl View {
     pub(crate) fn can_lead(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
         self.voting(node_id)?;
         self.working(node_id)?;
-        match (self.weaknesses.get(&node_id), self.lag_entries.get(&node_id)) {
-            (None, _) if node_id == self.leader => Ok(()),
-            (None, _) => self.can_serve(node_id),
-            (Some(_), Some(lag)) => Err(ChangeRefusal::Lags { node_id, lag_entries: *lag, lag_entries_max: 0 }),
-            (Some(_), None) => Err(ChangeRefusal::NothingKnown { node_id }),
-        }
+        if node_id == self.leader { Ok(()) } else { self.is_fit(node_id) }
     }
 
-    /// Checks that the member would take writes as the leader.
-    fn can_serve(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
-        match self.unfit.get(&node_id) {
-            None => Ok(()),
-            Some(Unfitness::Applying { entries }) => {
-                Err(ChangeRefusal::Lags { node_id, lag_entries: *entries, lag_entries_max: 0 })
-            }
-            Some(Unfitness::Silent) => Err(ChangeRefusal::NothingKnown { node_id }),
-            Some(Unfitness::NoLinks) => Err(ChangeRefusal::NoLinks { node_id }),
-            Some(Unfitness::NoTime) => Err(ChangeRefusal::NoTime { node_id }),
-        }
+    /// Converts the judgement of a member to a refusal.
+    fn is_fit(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
+        let Some(unfitness) = self.condition(node_id).judge() else { return Ok(()) };
+        let lags = |lag_entries| ChangeRefusal::Lags { node_id, lag_entries, lag_entries_max: 0 };
+        Err(match (unfitness, self.lag_entries.get(&node_id)) {
+            (Unfitness::Behind, Some(lag)) => lags(*lag),
+            (Unfitness::Applying { entries }, _) => lags(entries),
+            (Unfitness::Behind | Unfitness::Silent, _) => ChangeRefusal::NothingKnown { node_id },
+            (Unfitness::Draining, _) => ChangeRefusal::Draining { node_id },
+            (Unfitness::NoTime, _) => ChangeRefusal::NoTime { node_id },
+            (Unfitness::NoLinks, _) => ChangeRefusal::NoLinks { node_id },
+            (Unfitness::Stalled, _) => ChangeRefusal::Stalled { node_id },
+        })
     }
 
     /// Checks that the member can become a voter: it does not vote, is live, and has caught up.
@@ -368,8 +353,8 @@ impl View {
         }
     }
 
-    fn quorum_of(&self, voters: &BTreeSet<NodeId>, better_than: Weakness) -> Result<(), ChangeRefusal> {
-        let (count, live) = (voters.len(), self.better_than(better_than, voters));
+    fn quorum_of(&self, voters: &BTreeSet<NodeId>, counts: fn(Condition) -> bool) -> Result<(), ChangeRefusal> {
+        let (count, live) = (voters.len(), self.count(voters, counts));
         match live >= quorum(count) {
             true => Ok(()),
             false => Err(ChangeRefusal::QuorumLost { voters: count, live, quorum: quorum(count) }),
@@ -427,10 +412,10 @@ impl View {
             // The voters stay as they are.
             Change::Transfer { .. } => Ok(()),
             // The first half of an unfinished change is already agreed. Its end needs only the voters after it.
-            Change::Resume | Change::Undo => self.quorum_of(&goal.voters, Weakness::Stalled),
+            Change::Resume | Change::Undo => self.quorum_of(&goal.voters, stores),
             _ => {
-                self.quorum_of(&goal.voters, Weakness::Draining)?;
-                self.configs.iter().try_for_each(|voters| self.quorum_of(voters, Weakness::Stalled))
+                self.quorum_of(&goal.voters, is_spare)?;
+                self.configs.iter().try_for_each(|voters| self.quorum_of(voters, stores))
             }
         }
     }
@@ -442,16 +427,12 @@ impl View {
         }
     }
 
-    /// Returns the voter that gets leadership first: live, staying, able to serve, the least weak, and nearest to the
-    /// leader's log. A stalled one is the very last, because it cannot take over at all.
+    /// Returns the live one of these voters that gets leadership first: the fittest, and then the nearest to the leader's log.
     pub(crate) fn successor(&self, voters: &BTreeSet<NodeId>) -> Option<NodeId> {
         let now = self.voters();
         let able = voters.iter().filter(|id| **id != self.leader && now.contains(id) && self.live.contains(id));
-        able.copied().min_by_key(|id| {
-            let weakness = self.weaknesses.get(id).copied();
-            let lag = self.lag_entries.get(id).copied().unwrap_or(u64::MAX);
-            (weakness == Some(Weakness::Stalled), self.unfit.get(id).copied(), weakness, lag)
-        })
+        let lag = |id: &NodeId| self.lag_entries.get(id).copied().unwrap_or(u64::MAX);
+        able.copied().min_by_key(|id| (self.condition(*id).judge(), lag(id)))
     }
 
     /// Describes the effect of `change`, or the current state if there is none.
@@ -463,11 +444,12 @@ impl View {
                 let (goal, allowed) = self.goal(change, lag_entries_max);
                 let stays = goal.voters.contains(&self.leader);
                 let hand_over_to = if stays { None } else { self.successor(&goal.voters) };
+                let serves = |id| self.condition(id).serves();
                 let allowed = match (&allowed, stays, hand_over_to) {
                     // A leader that is to leave hands over to a voter. If none can take over, it stays.
                     (Ok(()), false, None) => Err(ChangeRefusal::LastVoter { node_id: self.leader }),
                     // It also stays while it serves and its successor would not.
-                    (Ok(()), false, Some(to)) if !self.unfit.contains_key(&self.leader) => self.can_serve(to),
+                    (Ok(()), false, Some(to)) if serves(self.leader) && !serves(to) => self.is_fit(to),
                     _ => allowed,
                 };
                 (self.side(goal.members, &[goal.voters]), allowed, hand_over_to)
@@ -516,7 +498,7 @@ impl View {
     pub fn due(&self, voters_target: usize, lag_entries_max: u64) -> Option<Change> {
         if let Some((from, to)) = self.unfinished() {
             let is_automatic = from.is_subset(to) && from.len() < voters_target;
-            return (is_automatic && self.quorum_of(to, Weakness::Stalled).is_ok()).then_some(Change::Resume);
+            return (is_automatic && self.quorum_of(to, stores).is_ok()).then_some(Change::Resume);
         }
         let voters = self.voters();
         let ready = |id: &NodeId| self.caught_up(*id, lag_entries_max).is_ok();

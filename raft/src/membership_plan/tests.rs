@@ -17,8 +17,7 @@ fn view(nodes: u64, voters: u64) -> View {
         nodes: (1..=nodes).map(|id| (id, record(id))).collect(),
         live: (1..=nodes).collect(),
         lag_entries: (2..=nodes).map(|id| (id, 0)).collect(),
-        weaknesses: BTreeMap::new(),
-        unfit: BTreeMap::new(),
+        conditions: BTreeMap::new(),
         leader: 1,
         basis: 7,
         version: 1,
@@ -36,19 +35,24 @@ fn behind(mut view: View, id: NodeId) -> View {
     view
 }
 
-fn weak(mut view: View, id: NodeId, weakness: Weakness) -> View {
-    view.weaknesses.insert(id, weakness);
+type Trouble = fn(&mut Condition);
+
+const DRAINING: Trouble = |it| it.is_draining = true;
+const STALLED: Trouble = |it| it.is_stalled = true;
+
+fn weak(mut view: View, id: NodeId, trouble: Trouble) -> View {
+    trouble(view.conditions.entry(id).or_default());
     view
 }
 
 #[test]
 fn weak_members_are_no_spares_and_no_successors() {
     use Change::{Promote, Remove, Transfer};
-    use Weakness::{Behind, Draining, Stalled};
+    let behind: Trouble = |it| it.is_behind = true;
     for (weakness, spares, transfer, removal) in [
-        (Behind, 1, "lags", "1,2 of 1,2"),
-        (Draining, 0, "draining", "quorum_lost"),
-        (Stalled, 0, "stalled", "quorum_lost"),
+        (behind, 1, "lags", "1,2 of 1,2"),
+        (DRAINING, 0, "draining", "quorum_lost"),
+        (STALLED, 0, "stalled", "quorum_lost"),
     ] {
         let three = weak(view(3, 3), 2, weakness);
         assert_eq!(three.plan(None, LAG_MAX).before.faults_tolerated_now, spares);
@@ -57,29 +61,29 @@ fn weak_members_are_no_spares_and_no_successors() {
         assert_eq!(line(&three, Remove { node_id: 2 }), "1,3 of 1,3");
         assert_eq!(three.successor(&three.voters()), Some(3));
     }
-    assert_eq!(line(&weak(view(2, 2), 2, Draining), Remove { node_id: 2 }), "1 of 1", "it agrees to its removal");
-    assert_eq!(line(&weak(view(4, 3), 4, Stalled), Promote { node_id: 4 }), "stalled");
-}
-
-fn unfit(mut view: View, id: NodeId, unfitness: Unfitness) -> View {
-    view.unfit.insert(id, unfitness);
-    view
+    assert_eq!(line(&weak(view(2, 2), 2, DRAINING), Remove { node_id: 2 }), "1 of 1", "it agrees to its removal");
+    assert_eq!(line(&weak(view(4, 3), 4, STALLED), Promote { node_id: 4 }), "stalled");
 }
 
 #[test]
 fn a_voter_that_cannot_serve_is_a_spare_and_the_last_successor() {
     use Change::{Remove, Transfer};
-    use Unfitness::{Applying, NoTime, Silent};
-    for (unfitness, refusal) in [(Applying { entries: 3 }, "lags"), (Silent, "nothing_known"), (NoTime, "no_time")] {
-        let three = unfit(view(3, 3), 2, unfitness);
+    let cases: [(Trouble, &str); 4] = [
+        (|it| it.unapplied = Some(3), "lags"),
+        (|it| it.is_silent = true, "nothing_known"),
+        (|it| it.lacks_time = true, "no_time"),
+        (|it| it.lacks_links = true, "no_links"),
+    ];
+    for (unfitness, refusal) in cases {
+        let three = weak(view(3, 3), 2, unfitness);
         assert_eq!(three.plan(None, LAG_MAX).before.faults_tolerated_now, 1);
         assert_eq!(line(&three, Transfer { to: 2 }), refusal);
         assert_eq!(line(&three, Remove { node_id: 1 }), "2,3 of 2,3 after 3 leads");
-        assert_eq!(weak(three.clone(), 3, Weakness::Draining).successor(&three.voters()), Some(3));
-        assert_eq!(weak(three.clone(), 3, Weakness::Stalled).successor(&three.voters()), Some(2));
-        let two = unfit(view(2, 2), 2, unfitness);
+        assert_eq!(weak(three.clone(), 3, DRAINING).successor(&three.voters()), Some(3));
+        assert_eq!(weak(three.clone(), 3, STALLED).successor(&three.voters()), Some(2));
+        let two = weak(view(2, 2), 2, unfitness);
         assert_eq!(line(&two, Remove { node_id: 1 }), refusal);
-        let neither = unfit(two, 1, unfitness);
+        let neither = weak(two, 1, unfitness);
         assert_eq!(line(&neither, Remove { node_id: 1 }), "2 of 2 after 2 leads", "the leader does not serve either");
         assert_eq!(line(&neither, Transfer { to: 1 }), "1,2 of 1,2");
     }

@@ -48,8 +48,10 @@ struct State {
     responses: BTreeMap<NodeId, String>,
     /// The last vote, and the end of the quiet after it.
     quiet: Option<(Vote, InstantOf<TypeConfig>)>,
-    /// This node does not campaign until then, or until it knows another leader.
-    abstains_until: Option<InstantOf<TypeConfig>>,
+    /// How long this node lets the others campaign first, by its [fitness](crate::fitness).
+    delay: Duration,
+    /// When it first wanted to campaign. `None`: not since it last knew a leader.
+    wanted_at: Option<InstantOf<TypeConfig>>,
 }
 
 impl Elections {
@@ -57,13 +59,20 @@ impl Elections {
         self.state.lock().expect("no holder of the elections panics")
     }
 
-    /// Keeps this node from campaigning for `duration`, or until it knows another leader.
-    pub fn abstain(&self, duration: Duration) {
-        self.state().abstains_until = Some(TypeConfig::now() + duration);
+    pub fn set_delay(&self, delay: Duration) {
+        self.state().delay = delay;
     }
 
-    pub(super) fn abstains(&self) -> bool {
-        self.state().abstains_until.is_some_and(|until| TypeConfig::now() < until)
+    /// Records that there is a leader, so that the next campaign has its whole delay.
+    pub fn note_leader(&self) {
+        self.state().wanted_at = None;
+    }
+
+    /// Returns whether this node, which wants to campaign, still lets the others go first.
+    pub fn abstains(&self) -> bool {
+        let (mut state, now) = (self.state(), TypeConfig::now());
+        let delay = state.delay;
+        now < *state.wanted_at.get_or_insert(now) + delay
     }
 
     /// Records how a voter has responded to this node's request for its vote.
@@ -142,7 +151,7 @@ impl RaftLogStorage<TypeConfig> for ElectingLog {
         }
         let mut state = elections.state();
         if vote.committed {
-            state.abstains_until = None;
+            state.wanted_at = None;
         } else {
             state.stored_in = stored_in;
         }

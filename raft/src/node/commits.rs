@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use openraft::type_config::TypeConfigExt;
 
+use super::condition::Reference;
 use super::core::Core;
-use super::fitness::Reference;
 use crate::types::TypeConfig;
 
 /// Interval between two checks while entries are committed.

@@ -157,6 +157,7 @@ impl Core {
     /// Drops the leader's lease, and requests pre-votes until the vote changes, the leader is heard again, or the election
     /// timeout has taken over.
     async fn campaign(&self, contact: Contact) {
+        self.pace_campaigns();
         // A transfer to the leader itself ends its lease here, and starts nothing.
         let to = if at_work(Bug::ElectWithoutQuorum) { self.node_id() } else { contact.leader() };
         if self.raft.handle_transfer_leader(TransferLeaderRequest::new(contact.vote, to, None)).await.is_err() {
@@ -166,12 +167,10 @@ impl Core {
         let (rank, round_trip) = self.rank_among_survivors(contact.leader());
         // The request of a voter with a lower id arrives before this one sends its own.
         let stagger = (interval / 2 + round_trip).min(self.settings.leader_silence());
-        // A node that drains lets all others go first.
-        let delay = if self.is_draining() { self.settings.leader_silence() } else { Duration::ZERO };
-        TypeConfig::sleep(stagger * rank + delay).await;
+        TypeConfig::sleep(stagger * rank).await;
         while self.is_campaigning() && self.still_has_vote(contact.vote).await {
             let has_yielded = self.detector.has_yielded(interval + stagger * 2, TypeConfig::now());
-            if !has_yielded && self.raft.trigger().elect(true).await.is_err() {
+            if !has_yielded && !self.links.elections.abstains() && self.raft.trigger().elect(true).await.is_err() {
                 return;
             }
             TypeConfig::sleep(interval).await;
@@ -198,7 +197,8 @@ impl Core {
     ///
     /// A leader that was suspected wrongly has its lease again, although openraft keeps it dropped for the whole term.
     /// Otherwise two bad links at different times would add up to a quorum. And of two campaigning voters with equal
-    /// logs only the lower id gets the other's pre-vote, so that they do not split the vote.
+    /// logs only the lower id gets the other's pre-vote, so that they do not split the vote. A voter that still lets
+    /// the others go first does not insist on its lower id.
     pub(super) fn confirms_pre_vote(
         &self,
         candidate: NodeId,
@@ -213,7 +213,7 @@ impl Core {
             return false;
         }
         if own.vote.committed && self.is_campaigning() {
-            if last_log_id == own.last_log_id && candidate > self.node_id() && !self.is_draining() {
+            if last_log_id == own.last_log_id && candidate > self.node_id() && !self.links.elections.abstains() {
                 return false;
             }
             self.detector.note_yield(now);

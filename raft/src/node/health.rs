@@ -8,12 +8,12 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use openraft::type_config::TypeConfigExt;
 
-use super::fitness::Fitness;
+use super::condition::Fitness;
 use super::problem::{Health, MisdirectedCall, Problem, ProblemKind};
 use super::start::{self, FIRST_NODE_ID};
 use super::{Core, Node, Unavailable};
 use crate::format;
-use crate::membership_plan::{Unfitness, View, Weakness};
+use crate::membership_plan::View;
 use crate::network::message::method;
 use crate::session::{Hello, Lane};
 use crate::types::{NodeId, NodeRecord, TypeConfig};
@@ -134,7 +134,7 @@ impl Core {
                 problems.push(Problem { node_id, kind: ProblemKind::SnapshotFails, message });
             }
         }
-        for (node_id, _) in self.laggards().into_iter().filter(|(_, weakness)| *weakness == Weakness::Stalled) {
+        for (node_id, _) in self.laggards().into_iter().filter(|(_, condition)| condition.is_stalled) {
             if !problems.iter().any(|problem| problem.node_id == node_id) {
                 let message = format!(
                     "it responds to the leader, node {own}, but receives no entries, and is no spare; check its disk, \
@@ -186,40 +186,39 @@ impl Core {
 
     /// Adds what the members report of themselves: their problems, and whether they could serve as the leader. One whose
     /// disk hangs is not live: it may respond to heartbeats, but stores nothing.
-    pub(super) async fn with_problems(&self, mut view: View) -> View {
+    pub(super) async fn with_reports(&self, mut view: View) -> View {
         let (own, reference) = (self.node_id(), self.reference());
         let timeout = Duration::from_millis(self.settings.election_min_ms);
         let others = view.nodes.iter().filter(|(id, _)| **id != own && view.live.contains(id));
         let reports = others.map(|(id, record)| async move { (*id, self.report_of(*id, record, timeout).await) });
         let reports = join_all(reports).await;
         let mut problems = self.problems();
-        view.unfit.extend(self.fitness().judge(reference).map(|unfitness| (own, unfitness)));
+        view.conditions.insert(own, self.own_condition());
         for (id, report) in reports {
-            let Some(report) = report else {
-                view.unfit.insert(id, Unfitness::Silent);
-                continue;
-            };
+            let known = view.conditions.entry(id).or_default();
+            known.is_silent = report.is_none();
+            let Some(report) = report else { continue };
             problems.extend(report.problems);
-            view.unfit.extend(report.fitness.and_then(|it| it.judge(reference)).map(|unfitness| (id, unfitness)));
+            *known = report.fitness.map_or(*known, |fitness| fitness.added_to(*known, reference));
         }
         for Problem { node_id, kind, .. } in problems {
             if kind == ProblemKind::DiskHangs {
                 view.live.remove(&node_id);
             } else if kind == ProblemKind::Draining {
-                let weakness = view.weaknesses.entry(node_id).or_insert(Weakness::Draining);
-                *weakness = Weakness::Draining.max(*weakness);
+                view.conditions.entry(node_id).or_default().is_draining = true;
             }
         }
         view
     }
 }
 
-/// Keeps the metric of the problems current, and transfers leadership away from a disk that hangs.
+/// Keeps the metric of the problems and the delay of campaigns current, and transfers leadership away from a disk that hangs.
 pub(super) async fn watch(core: Arc<Core>) {
     let (mut was_sought, mut stalled) = (false, Vec::new());
     let mut lacked_time = false;
     loop {
         core.note_arrears();
+        core.pace_campaigns();
         let problems = core.problems();
         let of_kind = |kind: ProblemKind| problems.iter().filter(move |problem| problem.kind == kind);
         for kind in ProblemKind::ALL {

@@ -18,7 +18,7 @@ impl Node {
         let mut others = core.others();
         others.retain(|(other, _)| *other != id);
         let (own, mut reach) =
-            join(core.reaches(id), core.inquire(others, method::REACHES, &format::encode(&id))).await;
+            join(core.reaches(id), core.inquire(&others, method::REACHES, &format::encode(&id))).await;
         reach.insert(core.node_id(), own);
         reach.into_iter().filter_map(|(member, reaches)| reaches.then_some(member)).collect()
     }
@@ -30,7 +30,7 @@ impl Node {
 
     /// Returns for each other member that responds whether it has a backup store.
     pub async fn backup_stores(&self) -> BTreeMap<NodeId, bool> {
-        self.core().inquire(self.core().others(), method::HAS_BACKUP_STORE, &[]).await
+        self.core().inquire(&self.core().others(), method::HAS_BACKUP_STORE, &[]).await
     }
 }
 
@@ -42,7 +42,13 @@ impl Core {
         id == self.node_id() || self.links.call(id, &record, Lane::Control, method::CLOCK, &[], timeout).await.is_ok()
     }
 
-    async fn inquire(&self, members: Vec<(NodeId, NodeRecord)>, method: u8, body: &[u8]) -> BTreeMap<NodeId, bool> {
+    /// Returns whether one of the `witnesses` reaches the member `id`, or cannot be asked.
+    pub(super) async fn may_be_reached(&self, id: NodeId, witnesses: &[(NodeId, NodeRecord)]) -> bool {
+        let responses = self.inquire(witnesses, method::REACHES, &format::encode(&id)).await;
+        responses.len() < witnesses.len() || responses.into_values().any(|reaches| reaches)
+    }
+
+    async fn inquire(&self, members: &[(NodeId, NodeRecord)], method: u8, body: &[u8]) -> BTreeMap<NodeId, bool> {
         let timeout = self.settings.election_max() * 2;
         let calls = members.iter().map(|(id, record)| async move {
             let response = self.links.call(*id, record, Lane::Control, method, body, timeout).await.ok()?;

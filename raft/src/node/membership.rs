@@ -116,7 +116,7 @@ impl Core {
             return Err(Unavailable::NoLeader);
         }
         let changing = self.members.try_lock().is_err();
-        let mut plan = self.with_problems(self.view().await?).await.plan(change, self.lag_max());
+        let mut plan = self.judged_view().await?.plan(change, self.lag_max());
         if changing {
             plan.refusal = Some(ChangeRefusal::InProgress);
         }
@@ -181,7 +181,7 @@ impl Core {
             ManageMessage::Change { change: Change::Transfer { to }, .. } => {
                 let _one_at_a_time = self.members.lock().await;
                 witness::report(Step::TransferBegins);
-                let view = self.with_problems(self.view().await?).await;
+                let view = self.judged_view().await?;
                 let plan = view.plan(Some(Change::Transfer { to }), self.lag_max());
                 allowed(&plan)?;
                 witness::report(Step::TransferAllowed { to });
@@ -360,12 +360,17 @@ impl Core {
         });
         let responders = futures_util::future::join_all(asked).await;
         view.live = responders.into_iter().flatten().chain([self.node_id()]).collect();
-        self.with_problems(view).await
+        self.with_reports(view).await
     }
 
     /// Returns the leader's view of the members, if this node leads.
     pub async fn view(&self) -> Result<View, Unavailable> {
         self.view_at().await.map(|(view, _)| view)
+    }
+
+    /// Returns the same view, with what the members report of themselves.
+    pub(super) async fn judged_view(&self) -> Result<View, Unavailable> {
+        Ok(self.with_reports(self.view().await?).await)
     }
 
     /// Returns the same view, and the log position of the membership.
@@ -387,8 +392,7 @@ impl Core {
             configs: membership.get_joint_config().clone(),
             nodes: membership.nodes().map(|(id, record)| (*id, record.clone())).collect(),
             live: live.chain([self.node_id()]).collect(),
-            weaknesses: self.laggards(),
-            unfit: BTreeMap::new(),
+            conditions: self.laggards(),
             lag_entries: lag.collect(),
             leader: self.node_id(),
             basis: at.map_or(0, |at| at.index()),

@@ -75,8 +75,7 @@ impl Core {
             preference.fit_since.clear();
             return;
         }
-        let Ok(view) = self.view().await else { return };
-        let view = self.with_problems(view).await;
+        let Ok(view) = self.judged_view().await else { return };
         let wait_ms = WAIT_TIMEOUTS * self.settings.election_max_ms;
         let is_fit = |id| view.can_lead(id).is_ok();
         let Some(to) = preference.successor(is_fit, wait_ms, self.guard.monotonic_ms()) else { return };

@@ -140,6 +140,7 @@ async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let response = core.raft.append_entries(request).await.map_err(stopped)?.into();
     if !matches!(response, AppendReply::HigherVote(_)) {
         core.heard_ms.store(core.guard.monotonic_ms().max(1), Ordering::Relaxed);
+        core.links.elections.note_leader();
     }
     Ok(message::encode_appended(&response))
 }

@@ -14,8 +14,8 @@ use openraft::type_config::alias::InstantOf;
 use openraft::{RaftMetrics, ServerState};
 
 use super::core::Core;
+use crate::fitness::Condition;
 use crate::format;
-use crate::membership_plan::Weakness;
 use crate::network::message::{TransferMessage, method};
 use crate::session::Lane;
 use crate::types::{LogId, NodeId, NodeRecord, TypeConfig, Vote};
@@ -26,8 +26,6 @@ type Instant = InstantOf<TypeConfig>;
 /// disks that need many seconds for each entry are not helped by elections.
 const REMEMBERED_FOR: Duration = Duration::from_secs(300);
 const DOUBLINGS_MAX: u32 = 4;
-/// A node that has stepped down leaves the next election to the others for this many election timeouts.
-const ABSTAINS_ELECTIONS: u32 = 4;
 
 /// A leader's record of the members that lack entries, and of its own resignations.
 #[derive(Default)]
@@ -92,19 +90,16 @@ impl Core {
     }
 
     /// Returns the members that are behind or stalled, if this node leads.
-    pub(super) fn laggards(&self) -> BTreeMap<NodeId, Weakness> {
+    pub(super) fn laggards(&self) -> BTreeMap<NodeId, Condition> {
         let (metrics, now, wait) = (self.metrics(), TypeConfig::now(), self.settings.stall_wait());
         let state = self.stalls.state();
-        let weakness = |id: NodeId, arrears: &Arrears| {
-            if state.term != metrics.current_term || !lacks(&metrics, id, arrears.index) {
-                None
-            } else if now >= arrears.live_since + wait && !self.links.pace.has_progressed(id, wait) {
-                Some(Weakness::Stalled)
-            } else {
-                (now >= arrears.since + self.settings.election_max() * 2).then_some(Weakness::Behind)
-            }
+        let condition = |id: NodeId, arrears: &Arrears| Condition {
+            is_behind: now >= arrears.since + self.settings.election_max() * 2,
+            is_stalled: now >= arrears.live_since + wait && !self.links.pace.has_progressed(id, wait),
+            ..Condition::default()
         };
-        state.arrears.iter().filter_map(|(id, arrears)| Some((*id, weakness(*id, arrears)?))).collect()
+        let lacking = state.arrears.iter().filter(|(id, arrears)| lacks(&metrics, **id, arrears.index));
+        lacking.filter(|_| state.term == metrics.current_term).map(|(id, it)| (*id, condition(*id, it))).collect()
     }
 
     /// Steps down if the entry at `index` has waited too long, reaches no further voter, and the others may be able to elect.
@@ -117,21 +112,29 @@ impl Core {
         }
         let Ok(view) = self.view().await else { return };
         let unheard = &view.voters() - &view.live;
-        let mut view = self.with_problems(view).await;
+        let mut view = self.with_reports(view).await;
         // The stalls are this node's own.
-        view.weaknesses.retain(|_, weakness| *weakness == Weakness::Draining);
-        let (metrics, voters) = (self.metrics(), view.voters());
-        let receives = |id: &NodeId| lacks(&metrics, *id, index) && self.links.pace.has_progressed(*id, wait);
-        let is_stuck = metrics.state == ServerState::Leader && self.waiting() == Some(index);
+        view.conditions.values_mut().for_each(|it| (it.is_behind, it.is_stalled) = (false, false));
+        let voters = view.voters();
         let Some(to) = view.successor(&voters) else { return };
         // A voter that this node does not reach may still reach the others.
-        view.live.extend(unheard);
+        let mut witnesses = self.links.other_voters();
+        witnesses.retain(|(id, _)| view.live.contains(id));
+        for id in unheard {
+            if !view.has_quorum_without(self.node_id()) && self.may_be_reached(id, &witnesses).await {
+                view.live.insert(id);
+            }
+        }
+        let metrics = self.metrics();
+        let receives = |id: &NodeId| lacks(&metrics, *id, index) && self.links.pace.has_progressed(*id, wait);
+        let is_stuck = metrics.state == ServerState::Leader && self.waiting() == Some(index);
         if !is_stuck || voters.iter().any(receives) || !view.has_quorum_without(self.node_id()) {
             return;
         }
         let waited_s = waited.as_secs();
         tracing::error!(index, waited_s, to, "heartbeats pass, but no entry is committed: this node steps down");
         self.stalls.state().stepped_down = Some((TypeConfig::now(), times + 1));
+        self.pace_campaigns();
         self.step_down(metrics.vote, to, &view.nodes[&to]).await;
     }
 
@@ -142,7 +145,6 @@ impl Core {
     /// nothing: the successor's own request is checked against this node's log like any other.
     async fn step_down(&self, vote: Vote, to: NodeId, record: &NodeRecord) {
         let (term, timeout) = (vote.leader_id.term, self.settings.election_max());
-        self.links.elections.abstain(timeout * ABSTAINS_ELECTIONS);
         let beyond_the_log = Some(LogId::new_term_index(term + 1, 0));
         let mut request = VoteRequest::new(Vote::new(term + 1, to), beyond_the_log);
         request.leadership_transfer_from = Some(vote);

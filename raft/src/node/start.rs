@@ -244,8 +244,7 @@ pub(super) async fn yield_leadership(core: &Core) {
     if core.metrics().state != ServerState::Leader {
         return;
     }
-    let Ok(view) = core.view().await else { return };
-    let view = core.with_problems(view).await;
+    let Ok(view) = core.judged_view().await else { return };
     // This node goes in any case, so a successor that no plan would allow is better than none.
     if let Some(to) = view.successor(&view.voters()) {
         let transfer = async {

@@ -14,8 +14,8 @@ use openraft_rt::WatchReceiver as _;
 use tokio::sync::Semaphore;
 
 use super::accept::PeerAcceptor;
+use super::condition::HandOver;
 use super::core::Core;
-use super::fitness::HandOver;
 use super::preference::Preference;
 use super::{addresses, commits, failover, health};
 use crate::fault::StorageFault;

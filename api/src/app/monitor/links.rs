@@ -50,8 +50,11 @@ pub(super) async fn watch(app: &App) {
     }
 }
 
-/// Returns whether no leader is known to reach a voter. That is a problem of its own, with better advice.
+/// Returns whether neither this node, over an open connection, nor a leader is known to reach a voter. That is a problem
+/// of its own, with better advice.
 async fn is_down(node: &Node, id: NodeId) -> bool {
     let reaching = node.members_that_reach(id).await;
-    !node.status().leader.is_some_and(|leader| reaching.contains(&leader) || leader == id && !reaching.is_empty())
+    let status = node.status();
+    let is_led = status.leader.is_some_and(|leader| reaching.contains(&leader) || leader == id && !reaching.is_empty());
+    !is_led && !reaching.contains(&status.node_id)
 }

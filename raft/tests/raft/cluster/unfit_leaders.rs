@@ -1,7 +1,12 @@
-//! Leaders that have a quorum, but must not write.
+//! Leaders that have a quorum, but must not or cannot write.
 
+use std::time::Duration;
+
+use futures_util::FutureExt;
 use holdfast_raft::node::{Consistency, ProblemKind, Unavailable};
+use holdfast_raft::session::Lane;
 
+use super::filtered::{Fate, FilteredNetwork};
 use super::harness::{Cluster, Environment, has, put, quick, sign_up};
 
 async fn assert_rejects_writes(cluster: &Cluster) {
@@ -48,4 +53,22 @@ async fn a_rolled_back_leader_accepts_no_forwarded_write_and_the_advice_is_liste
     assert_eq!(unaware.transfer_leader(unaware.status().node_id).await, Err(Unavailable::NoLeader.into()));
     let kinds: Vec<_> = unaware.health().await.problems.iter().map(|problem| problem.kind).collect();
     assert_eq!(kinds, [ProblemKind::RolledBack]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leader_whose_entries_do_not_arrive_stays_while_the_others_could_not_elect() {
+    let network = FilteredNetwork::default();
+    let mut cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
+    let leader = cluster.node(cluster.leader().await).clone();
+    put(&leader, "anna").await;
+    cluster.stop(cluster.follower().await).await;
+    let term = leader.status().term;
+    network.filter(|request| match request.lane {
+        Lane::Log => Fate::Waits(std::future::pending().boxed()),
+        _ => Fate::Arrives,
+    });
+    assert_eq!(leader.propose(sign_up("ben")).await, Err(Unavailable::Unknown));
+    tokio::time::sleep(Duration::from_secs(30)).await;
+    assert_eq!(leader.status().term, term);
+    assert_eq!(has(&leader, Consistency::Linearizable, "anna").await, Ok(true));
 }

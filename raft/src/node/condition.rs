@@ -1,17 +1,16 @@
-//! Whether a voter could serve as the leader, and the hand-over of a leader that cannot.
+//! Collects what this node knows of itself for the [judgement](crate::fitness), and acts on it: an unfit voter delays
+//! its campaign, and a leader that cannot serve hands over.
 //!
-//! An election needs only the log. But a leader takes no writes until it has applied that log and
-//! [knows the time](crate::clock). Both are judged in the same way for the leader and for its successor, so leadership
-//! never moves between two voters that report a lack.
+//! A leader and its successor are judged alike, so leadership never moves between two voters that report a lack.
 
 use std::collections::BTreeSet;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
-use holdfast_ledger::planted::{Bug, at_work};
 use serde::{Deserialize, Serialize};
 
 use super::core::Core;
-use crate::membership_plan::{Change, Unfitness};
+use crate::fitness::{Condition, LONG_DELAY_TIMEOUTS};
+use crate::membership_plan::Change;
 use crate::network::message::ManageMessage;
 use crate::proposer::batch::Group;
 use crate::types::NodeId;
@@ -40,17 +39,11 @@ pub(super) struct Reference {
 }
 
 impl Fitness {
-    /// Returns why the node could not serve as the leader, if so.
-    pub fn judge(self, reference: Reference) -> Option<Unfitness> {
-        if self.lacks_links {
-            return Some(Unfitness::NoLinks);
-        }
-        if !self.has_time && !at_work(Bug::LeadWithoutTime) {
-            return Some(Unfitness::NoTime);
-        }
+    /// Adds the report to what else is known of its node.
+    pub fn added_to(self, known: Condition, reference: Reference) -> Condition {
         let entries = reference.committed_index.saturating_sub(self.applied_index);
-        let is_behind = self.applied_index < reference.required_index && !at_work(Bug::LeadBeforeApplying);
-        is_behind.then_some(Unfitness::Applying { entries })
+        let unapplied = (self.applied_index < reference.required_index).then_some(entries);
+        Condition { unapplied, lacks_time: !self.has_time, lacks_links: self.lacks_links, ..known }
     }
 }
 
@@ -66,13 +59,26 @@ pub(super) struct HandOver {
 impl Core {
     pub(super) fn fitness(&self) -> Fitness {
         let applied_index = self.state().map_or(0, |state| state.applied_index());
-        Fitness { applied_index, has_time: self.guard.has_time(), lacks_links: self.lacks_links() }
+        // A leader has its connections already.
+        Fitness { applied_index, has_time: self.guard.has_time(), lacks_links: self.lacks_links() && !self.leads() }
+    }
+
+    pub(super) fn own_condition(&self) -> Condition {
+        let stalled_for = self.settings.election_max() * LONG_DELAY_TIMEOUTS;
+        let is_stalled = self.stalls.stepped_down().is_some_and(|(ago, _)| ago < stalled_for);
+        let known = Condition { is_draining: self.is_draining(), is_stalled, ..Condition::default() };
+        let reference = self.reference();
+        self.fitness().added_to(known, reference)
+    }
+
+    /// Sets the delay of this node's campaigns by its condition. Called regularly, and before a fast failover.
+    pub(super) fn pace_campaigns(&self) {
+        self.links.elections.set_delay(self.own_condition().campaign_delay(self.settings.election_max()));
     }
 
     /// Hands leadership to a voter that can serve, if this node leads and cannot. Called regularly.
     pub(super) async fn hand_over_if_unfit(&self, hand_over: &mut HandOver) {
-        let has_time = self.guard.has_time() || at_work(Bug::LeadWithoutTime);
-        if has_time && (self.completes_reads() || at_work(Bug::LeadBeforeApplying)) {
+        if self.commits() && self.own_condition().serves() {
             *hand_over = HandOver::default();
             return;
         }
@@ -85,14 +91,14 @@ impl Core {
         if now_ms < *hand_over.due_ms.get_or_insert(now_ms + UNFIT_TIMEOUTS * timeout_ms) {
             return;
         }
-        let Ok(view) = self.view().await else { return };
-        let view = self.with_problems(view).await;
+        let Ok(view) = self.judged_view().await else { return };
         let mut fit = view.voters();
         fit.retain(|id| view.can_lead(*id).is_ok() && !hand_over.in_vain.contains(id));
         let Some(to) = view.successor(&fit) else { return };
         hand_over.due_ms = Some(now_ms + BACKOFF_TIMEOUTS * timeout_ms);
-        let transfer = ManageMessage::Change { change: Change::Transfer { to }, basis: None };
-        if let Err(error) = self.manage_here(transfer).await {
+        if let Err(error) =
+            self.manage_here(ManageMessage::Change { change: Change::Transfer { to }, basis: None }).await
+        {
             tracing::warn!(to, %error, "this leader cannot serve, and another voter has not taken over");
             return;
         }
