@@ -3,24 +3,30 @@
 //! While a lookup fails or hangs, a node uses the address at which it last reached that member under that name.
 //! [`counting`](super::counting) identifies a process by the name that was dialled. So an address is never used for
 //! another name, and the process there must still advertise this one. A lookup that succeeds always wins, however late.
+//!
+//! Of several addresses behind a name, each gets a short head start before the next one is tried too (RFC 8305).
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures_util::future::{BoxFuture, FutureExt, Shared};
+use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::time::{Instant, timeout};
 
 use super::message::{Addresses, method};
 use crate::format;
 use crate::session::{Hello, OpenError, Session};
-use crate::transport::{CertificateRejected, Lookup, Transport};
+use crate::transport::{CertificateRejected, Connection, Lookup, Transport};
 use crate::types::NodeId;
 
 /// A lookup that hangs occupies a thread. So connections share it, and begin another one only after this time.
 const LOOKUP_SHARED: Duration = Duration::from_secs(1);
 /// With a remembered address, a lookup gets the connection's timeout divided by this.
 const LOOKUP_DIVISOR: u32 = 4;
+/// The longest time for which one address is tried alone.
+const HEAD_START: Duration = Duration::from_millis(250);
 
 type SharedLookup = Shared<BoxFuture<'static, Result<Vec<String>, String>>>;
 
@@ -79,23 +85,43 @@ impl Dialer {
         let began = Instant::now();
         let failed = |reason| OpenError::Lookup { name: name.into(), reason };
         let found = timeout(lookup_limit, self.share(name, lookup)).await;
-        let found = found.unwrap_or_else(|_| Err(format!("no response within {lookup_limit:?}"))).map_err(failed)?;
+        let mut found =
+            found.unwrap_or_else(|_| Err(format!("no response within {lookup_limit:?}"))).map_err(failed)?;
+        let remembered = self.remembered(hello.expected_node_id, name);
+        found.sort_by_key(|addr| Some(addr) != remembered.as_ref());
         let open = async {
-            let mut failure = failed("it has no address".into());
-            for addr in found {
-                match self.transport.connect(&addr, limit).await {
-                    Ok(connection) => {
-                        let session = Session::greet(connection, name, hello).await?;
-                        self.names().reached.insert(hello.expected_node_id, (name.into(), addr));
-                        return Ok(session);
-                    }
-                    Err(error) if CertificateRejected::is_cause_of(&error) => return Err(OpenError::Connect(error)),
-                    Err(error) => failure = OpenError::Connect(error),
-                }
-            }
-            Err(failure)
+            let connected = self.connect_to_any(&found, limit).await;
+            let (addr, connection) = connected
+                .map_err(|error| error.map_or_else(|| failed("it has no address".into()), OpenError::Connect))?;
+            let session = Session::greet(connection, name, hello).await?;
+            self.names().reached.insert(hello.expected_node_id, (name.into(), addr));
+            Ok(session)
         };
         timeout(limit.saturating_sub(began.elapsed()), open).await.unwrap_or(Err(OpenError::TimedOut(limit)))
+    }
+
+    /// Tries each address once an earlier one has failed or had its head start. Returns the first connection, or the
+    /// last failure. A rejected certificate ends all attempts, because that address has responded.
+    async fn connect_to_any(
+        &self,
+        addrs: &[String],
+        limit: Duration,
+    ) -> Result<(String, Connection), Option<io::Error>> {
+        let head_start = HEAD_START.min(limit / addrs.len().max(1) as u32);
+        let attempt = |addr: String| async move { self.transport.connect(&addr, limit).await.map(|it| (addr, it)) };
+        let mut waiting = addrs.iter();
+        let mut running = FuturesUnordered::new();
+        let mut failure = None;
+        loop {
+            running.extend(waiting.next().cloned().map(attempt));
+            match timeout(head_start, running.next()).await {
+                Ok(Some(Ok(connected))) => return Ok(connected),
+                Ok(Some(Err(error))) if CertificateRejected::is_cause_of(&error) => return Err(Some(error)),
+                Ok(Some(Err(error))) => failure = Some(error),
+                Ok(None) => return Err(failure),
+                Err(_) => {}
+            }
+        }
     }
 
     /// Forgets the addresses of all nodes but `members`.
@@ -149,6 +175,7 @@ mod tests {
 
     use super::*;
     use crate::session::{Acceptor, Admission, Handler, Lane, PeerResponse, Welcome, serve};
+    use crate::transport::Listener;
     use crate::transport::memory::MemoryNetwork;
     use crate::version::Build;
 
@@ -218,6 +245,35 @@ mod tests {
         for delay in [Duration::ZERO, LIMIT * 30] {
             network.set_name("name", None, delay);
             assert_eq!(reach(&dialer, "name").await.as_deref(), Some("old"));
+        }
+    }
+
+    /// A network in which every name has the addresses `refusing`, `silent` and `old`. The second drops all packets.
+    struct ThreeAddresses(MemoryNetwork);
+
+    impl Transport for ThreeAddresses {
+        fn connect<'a>(&'a self, addr: &'a str, timeout: Duration) -> BoxFuture<'a, io::Result<Connection>> {
+            if addr == "silent" { std::future::pending().boxed() } else { self.0.connect(addr, timeout) }
+        }
+
+        fn listen<'a>(&'a self, addr: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {
+            self.0.listen(addr)
+        }
+
+        fn look_up(&self, _: &str) -> Option<Lookup> {
+            Some(std::future::ready(Ok(["refusing", "silent", "old"].map(String::from).into())).boxed())
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_address_costs_one_head_start_and_is_not_tried_first_again() {
+        let network = MemoryNetwork::default();
+        start(&network, "old", "name").await;
+        let dialer = Dialer::new(Arc::new(ThreeAddresses(network)));
+        for delay in [HEAD_START, Duration::ZERO] {
+            let began = Instant::now();
+            assert_eq!(reach(&dialer, "name").await.as_deref(), Some("old"));
+            assert_eq!(began.elapsed(), delay);
         }
     }
 
