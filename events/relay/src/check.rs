@@ -4,12 +4,14 @@
 //! not have yet are reported as waiting, not as differences. Events that either side has dropped by age are not
 //! compared.
 //!
-//! The check is read-only. The relay repairs what it can, and an operator must repair the rest.
+//! `holdfast events check` compares everything, and the relay a part whenever it connects. The comparison only reads.
 
 use std::future::Future;
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use holdfast_events::broker::{BrokerError, Connection, Message, PullSettings, StartAt, Stored, ledger_stream};
+use futures_util::future::try_join_all;
+use holdfast_events::broker::{BrokerError, Connection, Message, Stored, ledger_stream};
 use holdfast_events::wire::{self, header};
 use holdfast_ledger::event::Event;
 use serde::{Deserialize, Serialize};
@@ -19,10 +21,8 @@ use crate::outbox::Outbox;
 
 /// The maximum number of differences that are listed. Further ones are only counted.
 pub const NAMED_MAX: usize = 100;
-/// The number of messages read at once.
-const MESSAGES: usize = 256;
-/// The timeout for the next message of a stream that is known to have it.
-const MESSAGE_WAIT: Duration = Duration::from_secs(5);
+/// The number of rows, and of messages, that are read at once.
+const PAGE_ROWS: u64 = 100;
 
 /// The compared parts of an event.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,7 +75,7 @@ pub struct OutboxRows<'a, O>(pub &'a O);
 
 impl<O: Outbox> Rows for OutboxRows<'_, O> {
     async fn page(&self, after: u64) -> Result<RowPage, String> {
-        let rows = self.0.rows(after, 100).await.map_err(|error| error.to_string())?;
+        let rows = self.0.rows(after, PAGE_ROWS as usize).await.map_err(|error| error.to_string())?;
         let cluster = self.0.cluster();
         Ok(RowPage {
             lineage: rows.stats.lineage,
@@ -87,7 +87,7 @@ impl<O: Outbox> Rows for OutboxRows<'_, O> {
 }
 
 /// The reason why the comparison could not be completed.
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CheckError {
     #[error(transparent)]
     Broker(#[from] BrokerError),
@@ -114,6 +114,12 @@ pub struct Report {
     pub waiting: u64,
     /// The first differences, one line each.
     pub differences: Vec<String>,
+    /// The number of each of these.
+    #[serde(skip)]
+    pub numbers: Vec<u64>,
+    /// The first message that is not the event of its number, and the difference.
+    #[serde(skip)]
+    pub foreign: Option<(u64, String)>,
 }
 
 impl Report {
@@ -121,10 +127,30 @@ impl Report {
         self.missing == 0 && self.duplicates == 0 && self.different == 0
     }
 
-    fn name(&mut self, difference: String) {
+    fn name(&mut self, seq: u64, difference: &str) {
         if self.differences.len() < NAMED_MAX {
-            self.differences.push(difference);
+            self.differences.push(format!("{seq}: {difference}"));
+            self.numbers.push(seq);
         }
+    }
+
+    fn add(&mut self, found: &mut EventSet, stored: &Stored, row: Option<&Row>) {
+        let id = stored.message.header(header::CE_ID).unwrap_or("no id");
+        let event = stored.message.header(header::SEQ).and_then(|text| text.parse().ok());
+        let is_duplicate = event.is_some_and(|event| !found.first_time(event));
+        let difference = match row {
+            _ if is_duplicate => format!("{id} is here a second time"),
+            Some(row) if row.id == id && is_of(&stored.message, row) => {
+                self.equal += 1;
+                return;
+            }
+            Some(row) if row.id == id => format!("{id} has another subject or body"),
+            Some(row) => format!("{id} instead of {}", row.id),
+            None => format!("{id}, and the outbox has no such row"),
+        };
+        *(if is_duplicate { &mut self.duplicates } else { &mut self.different }) += 1;
+        self.name(stored.seq, &difference);
+        self.foreign.get_or_insert((stored.seq, difference));
     }
 }
 
@@ -133,56 +159,46 @@ pub async fn check(rows: &impl Rows, connection: &dyn Connection) -> Result<Repo
     let stats = rows.page(u64::MAX - 1).await.map_err(CheckError::Outbox)?;
     let stream = ledger_stream(stats.lineage);
     let state = connection.state(&stream).await?.ok_or_else(|| BrokerError::NoStream(stream.clone()))?;
-    let mut outbox = RowReader { rows, page: Vec::new().into_iter(), after: state.first.max(stats.first) - 1 };
-    let mut upcoming = outbox.next_of(stats.lineage).await?;
-    let from = upcoming.as_ref().map_or(state.last + 1, |row| row.seq).max(state.first);
-    let mut report = Report {
-        stream: stream.clone(),
-        from,
-        upto: state.last,
-        waiting: stats.last.saturating_sub(state.last),
-        ..Report::default()
-    };
-    let mut messages = Messages::open(connection, &stream, from, state.last).await?;
+    let from = state.first.max(stats.first.min(state.last + 1));
+    let report = compare(rows, connection, &stream, from..=state.last, Duration::ZERO).await?;
+    Ok(Report { waiting: stats.last.saturating_sub(state.last), ..report })
+}
+
+/// Compares the messages with these `numbers`, and waits for `pause` after each page.
+pub(crate) async fn compare(
+    rows: &impl Rows,
+    connection: &dyn Connection,
+    stream: &str,
+    numbers: RangeInclusive<u64>,
+    pause: Duration,
+) -> Result<Report, CheckError> {
+    let (from, upto) = numbers.into_inner();
+    let mut report = Report { stream: stream.into(), from, upto, ..Report::default() };
     let mut found = EventSet { from, events: Vec::new() };
-    while let Some(stored) = messages.next().await? {
-        while let Some(row) = upcoming.take_if(|row| row.seq < stored.seq) {
-            report.missing += 1;
-            report.name(format!("{}: {} is missing", row.seq, row.id));
-            upcoming = outbox.next_of(stats.lineage).await?;
+    let mut next = from;
+    while next <= upto {
+        let page = rows.page(next - 1).await.map_err(CheckError::Outbox)?;
+        let first = next.max(page.first);
+        let last = page.rows.last().map_or(first + PAGE_ROWS - 1, |row| row.seq).min(upto);
+        let messages = try_join_all((first..=last).map(|seq| connection.message(stream, seq))).await?;
+        // A message that the stream has dropped meanwhile, at its beginning or at its end, leaves no gap.
+        let state = if messages.contains(&None) { connection.state(stream).await? } else { None };
+        for (seq, stored) in (first..).zip(messages) {
+            match (stored, page.rows.iter().find(|row| row.seq == seq)) {
+                (Some(stored), row) => report.add(&mut found, &stored, row),
+                (None, Some(row)) if state.is_some_and(|state| (state.first..=state.last).contains(&seq)) => {
+                    report.missing += 1;
+                    report.name(seq, &format!("{} is missing", row.id));
+                }
+                (None, _) => {}
+            }
         }
-        let row = upcoming.take_if(|row| row.seq == stored.seq);
-        compare(&mut report, &mut found, &stored, row.as_ref());
-        if row.is_some() {
-            upcoming = outbox.next_of(stats.lineage).await?;
+        next = first.max(last + 1);
+        if !pause.is_zero() {
+            tokio::time::sleep(pause).await;
         }
     }
     Ok(report)
-}
-
-fn compare(report: &mut Report, found: &mut EventSet, stored: &Stored, row: Option<&Row>) {
-    let id = stored.message.header(header::CE_ID).unwrap_or("no id");
-    let event = stored.message.header(header::SEQ).and_then(|text| text.parse().ok());
-    if event.is_some_and(|event| !found.first_time(event)) {
-        report.duplicates += 1;
-        report.name(format!("{}: {id} is here a second time", stored.seq));
-        return;
-    }
-    match row {
-        Some(row) if row.id == id && is_of(&stored.message, row) => report.equal += 1,
-        Some(row) if row.id == id => {
-            report.different += 1;
-            report.name(format!("{}: {id} has another subject or body", stored.seq));
-        }
-        Some(row) => {
-            report.different += 1;
-            report.name(format!("{}: {id} instead of {}", stored.seq, row.id));
-        }
-        None => {
-            report.different += 1;
-            report.name(format!("{}: {id}, and the outbox has no such row", stored.seq));
-        }
-    }
 }
 
 /// Returns whether a message has the subject and the body of a row. Another build may have written a field that is
@@ -212,80 +228,5 @@ impl EventSet {
         let first = self.events[word] & bit == 0;
         self.events[word] |= bit;
         first
-    }
-}
-
-/// Reads the rows of an outbox in order.
-struct RowReader<'a, R> {
-    rows: &'a R,
-    page: std::vec::IntoIter<Row>,
-    after: u64,
-}
-
-impl<R: Rows> RowReader<'_, R> {
-    /// Returns the next row of `lineage`. Rows of older lineages are in older streams.
-    async fn next_of(&mut self, lineage: u16) -> Result<Option<Row>, CheckError> {
-        loop {
-            let row = match self.page.next() {
-                Some(row) => row,
-                None => {
-                    self.page = self.rows.page(self.after).await.map_err(CheckError::Outbox)?.rows.into_iter();
-                    match self.page.next() {
-                        Some(row) => row,
-                        None => return Ok(None),
-                    }
-                }
-            };
-            self.after = row.seq;
-            if row.lineage == lineage {
-                return Ok(Some(row));
-            }
-        }
-    }
-}
-
-/// The messages of a stream, each once and in order.
-struct Messages {
-    pull: Box<dyn holdfast_events::broker::Pull>,
-    page: std::vec::IntoIter<Stored>,
-    next: u64,
-    last: u64,
-}
-
-impl Messages {
-    async fn open(connection: &dyn Connection, stream: &str, from: u64, last: u64) -> Result<Messages, BrokerError> {
-        let settings = PullSettings {
-            durable: None,
-            filter: None,
-            start: StartAt::Seq(from),
-            ack_wait: Duration::from_secs(60),
-            ack_pending_max: 2 * MESSAGES,
-        };
-        let pull = connection.pull(stream, settings).await?;
-        Ok(Messages { pull, page: Vec::new().into_iter(), next: from, last })
-    }
-
-    async fn next(&mut self) -> Result<Option<Stored>, BrokerError> {
-        while self.next <= self.last {
-            if let Some(stored) = self.page.find(|stored| stored.seq >= self.next) {
-                self.next = stored.seq + 1;
-                return Ok((stored.seq <= self.last).then_some(stored));
-            }
-            let fetched = self.pull.fetch(MESSAGES, MESSAGE_WAIT).await?;
-            if fetched.is_empty() {
-                return Err(BrokerError::Unavailable(format!(
-                    "message {} and those after it do not arrive",
-                    self.next
-                )));
-            }
-            let mut page = Vec::with_capacity(fetched.len());
-            for delivery in fetched {
-                delivery.ack().await?;
-                page.push(Stored { seq: delivery.seq, message: delivery.message });
-            }
-            page.sort_by_key(|stored| stored.seq);
-            self.page = page.into_iter();
-        }
-        Ok(None)
     }
 }

@@ -130,6 +130,15 @@ impl Memory {
         self.shared.news.notify_waiters();
     }
 
+    /// Loses one message of a stream and keeps the later ones, as after a restart with a corrupt file. Connections break.
+    pub fn lose(&self, stream: &str, seq: u64) {
+        let mut inner = self.shared.lock();
+        inner.streams.get_mut(stream).into_iter().for_each(|stream| _ = stream.remove(seq));
+        inner.generation += 1;
+        drop(inner);
+        self.shared.news.notify_waiters();
+    }
+
     /// Returns the last number of a stream, or 0 if it does not exist.
     pub fn last(&self, stream: &str) -> u64 {
         self.shared.lock().streams.get(stream).map_or(0, |stream| stream.state().last)

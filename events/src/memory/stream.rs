@@ -130,8 +130,12 @@ impl Stream {
         if self.settings.append_only {
             return Err(BrokerError::Refused(format!("{} is append-only", self.settings.name)));
         }
-        let place = self.place(seq).ok();
-        Ok(place.and_then(|at| self.kept.remove(at)).is_some())
+        Ok(self.remove(seq))
+    }
+
+    /// Removes a message, and returns whether it existed.
+    pub fn remove(&mut self, seq: u64) -> bool {
+        self.place(seq).ok().and_then(|at| self.kept.remove(at)).is_some()
     }
 
     /// Loses the last `count` messages and their ids, as if they had never arrived.

@@ -8,7 +8,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::broker::{
     Acknowledged, Broker, BrokerError, Connection, ConsumerState, DEAD_STREAM, Message, Pull, PullSettings,
-    SharedBroker, Stored, StreamSettings, StreamState, ledger_stream,
+    SharedBroker, StartAt, Stored, StreamSettings, StreamState, ledger_stream,
 };
 use holdfast_events::memory::Faults;
 use holdfast_events::wire::publish;
@@ -226,6 +226,52 @@ async fn the_relay_stops_if_lost_events_were_dropped() {
     ledger.emit_tickets(5);
     let reason = relay.is_stopped().await;
     assert!(reason.contains("ends with event 10 and events before 15 are no longer stored"), "{reason}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_gap_is_named_for_an_hour_and_delays_no_event() {
+    let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
+    ledger.emit_tickets(2_000);
+    let relay = relay(&ledger, &broker, quick());
+    relay.has_published(2_000).await;
+    let lost = || relay.relay.status().lost_lately();
+    memory.lose(&ledger_stream(0), 1_990);
+    ledger.emit_tickets(1);
+    relay.has_published(2_001).await;
+    assert_eq!(lost(), None, "the comparison is still running");
+    until("it is found", async || lost().is_some()).await;
+    let entity = ledger.rows(1_989, 1).await.expect("rows").events[0].entity;
+    assert_eq!(lost(), Some(format!("event 1990 (ticket:created of {entity})")));
+    assert_eq!(compared(&ledger, &broker).await.missing, 1);
+    for is_reported in [true, false] {
+        tokio::time::advance(Duration::from_secs(1_900)).await;
+        memory.lose_newest(0);
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        assert_eq!(lost().is_some(), is_reported, "a new session renews nothing");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn gaps_are_sought_from_the_slowest_consumer_on_but_within_bounds() {
+    let settings = holdfast_relay::publisher::Settings { audited_min: 10, audited_max: 50, ..quick() };
+    for (consumer_at, found) in [(None, 1), (Some(100), 1), (Some(70), 2), (Some(1), 3)] {
+        let (ledger, (memory, broker), stream) = (Ledger::new(1), memory(1), ledger_stream(0));
+        ledger.emit_tickets(100);
+        let relay = relay(&ledger, &broker, settings);
+        relay.has_published(100).await;
+        let pull = PullSettings {
+            durable: consumer_at.map(|_| "emails".into()),
+            filter: None,
+            start: StartAt::Seq(consumer_at.unwrap_or(1)),
+            ack_wait: Duration::from_secs(1),
+            ack_pending_max: 1,
+        };
+        broker.connect().await.expect("a connection").pull(&stream, pull).await.expect("a consumer");
+        [50, 51, 70, 91].into_iter().for_each(|seq| memory.lose(&stream, seq));
+        until("they are found", async || relay.relay.status().lost_lately().is_some()).await;
+        let names = relay.relay.status().lost_lately().expect("names");
+        assert_eq!(names.matches("event ").count(), found, "{consumer_at:?}: {names}");
+    }
 }
 
 #[tokio::test(start_paused = true)]

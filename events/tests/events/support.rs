@@ -210,6 +210,7 @@ pub fn quick() -> Settings {
         leader_poll_interval: Duration::from_millis(20),
         stream_poll_interval: Duration::from_millis(50),
         spread_interval: Duration::from_millis(500),
+        ..Settings::default()
     }
 }
 

@@ -52,6 +52,13 @@ pub(super) async fn check(app: &App) {
     let cause = relay_failure(app, &deployment, emitted).filter(|_| relays).or(unreachable);
     let message = cause.map(|cause| format!("Buyers get no tickets by email, because {cause}."));
     app.observe(ProblemKind::BrokerFails, REPORT_DELAY, message);
+    let lost = app.settings.events.as_ref().and_then(|events| events.relay().lost_lately()).map(|events| {
+        format!(
+            "Emails or webhooks may be missing, because the broker has lost or changed {events}. Send the tickets of such \
+             an order again, and check the broker's disk; `holdfast events check` lists all differences."
+        )
+    });
+    app.observe(ProblemKind::EventsLost, Duration::ZERO, lost);
 }
 
 /// Returns why this node publishes no events, and the remedy.

@@ -10,10 +10,11 @@
 //! a new session reads L again. So a broker that was wiped or restored is repopulated from the outbox, under the same
 //! numbers. The relay first reports such a loss to the ledger, which then retains these rows until the stream has them.
 //! The relay never guesses: if the stream is ahead of the ledger or has different events, it stops until an operator
-//! intervenes.
+//! intervenes. A gap further back does not stop it: each session looks for those while it publishes, and reports them.
 //!
 //! The relay never blocks sales. While the broker is down the outbox grows, up to the limit in the ledger's policy.
 
+mod audit;
 mod ownership;
 mod session;
 mod status;
@@ -29,6 +30,7 @@ use holdfast_events::broker::{BrokerError, SharedBroker};
 use holdfast_raft::node::Unavailable;
 use tokio::time::sleep;
 
+use crate::check::CheckError;
 use crate::outbox::Outbox;
 use status::SharedStatus;
 
@@ -56,6 +58,9 @@ pub struct Settings {
     pub stream_poll_interval: Duration,
     /// The interval at which an idle relay tries to raise the stream's replica count.
     pub spread_interval: Duration,
+    /// The least and the greatest number of the stream's newest events in which a session looks for gaps.
+    pub audited_min: u64,
+    pub audited_max: u64,
 }
 
 impl Default for Settings {
@@ -71,6 +76,8 @@ impl Default for Settings {
             leader_poll_interval: Duration::from_millis(200),
             stream_poll_interval: Duration::from_secs(5),
             spread_interval: Duration::from_secs(60),
+            audited_min: 10_000,
+            audited_max: 1_000_000,
         }
     }
 }
@@ -91,6 +98,8 @@ enum RelayError {
     Broker(#[from] BrokerError),
     #[error("the ledger: {0}")]
     Ledger(#[from] Unavailable),
+    #[error(transparent)]
+    Comparison(#[from] CheckError),
     /// The stream needs an operator's intervention.
     #[error("{0}")]
     Stopped(String),
@@ -148,7 +157,7 @@ impl<O: Outbox> Relay<O> {
                 RelayError::Broker(BrokerError::WrongLast(_)) | RelayError::Lost(_) | RelayError::OutboxChanged => {
                     self.settings.backoff_min
                 }
-                RelayError::Broker(_) | RelayError::Ledger(_) => {
+                RelayError::Broker(_) | RelayError::Ledger(_) | RelayError::Comparison(_) => {
                     let next = backoff.after(delay);
                     *delay.insert(next)
                 }

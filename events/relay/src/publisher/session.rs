@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use futures_util::future::{BoxFuture, try_join_all};
+use futures_util::future::BoxFuture;
 use futures_util::stream::{FuturesOrdered, StreamExt};
 use holdfast_events::broker::{
-    Acknowledged, BrokerError, Connection, Message, Stored, StreamSettings, ledger_stream, newest_lineage,
+    Acknowledged, BrokerError, Connection, Message, StreamSettings, ledger_stream, newest_lineage,
 };
 use holdfast_events::wire;
 use holdfast_ledger::event::Event;
@@ -18,20 +18,21 @@ use holdfast_raft::node::Unavailable;
 use tokio::time::{Instant, sleep_until};
 
 use super::{Relay, RelayError};
+use crate::check::{OutboxRows, compare};
 use crate::outbox::{Outbox, OutboxStats};
 
 /// The number of outbox rows per read.
 const PAGE_ROWS: usize = 100;
-/// The number of messages that are verified against their rows concurrently.
-const COMPARED_AT_ONCE: u64 = 64;
 
 /// A stream whose tail has been verified.
-struct Opened {
-    connection: Arc<dyn Connection>,
-    stream: String,
+pub(super) struct Opened {
+    pub connection: Arc<dyn Connection>,
+    pub stream: String,
     lineage: u16,
     cluster: String,
-    last: u64,
+    /// The first event that both the stream and the outbox have.
+    pub first: u64,
+    pub last: u64,
     /// The ledger's count of stream losses when the session began.
     losses: u32,
 }
@@ -76,7 +77,15 @@ impl<O: Outbox> Relay<O> {
         let timed_out = || BrokerError::Unavailable("timed out".into());
         let opened = opening.map_err(|_| RelayError::Broker(timed_out()))??;
         self.shared.set_relaying(&opened.stream, opened.last);
-        self.publish_loop(opened, delay).await
+        let audit = async {
+            self.audit(&opened).await;
+            std::future::pending().await
+        };
+        tokio::select! {
+            biased;
+            ended = self.publish_loop(&opened, delay) => ended,
+            never = audit => never,
+        }
     }
 
     /// Connects, creates the stream if necessary, and checks that its tail matches the outbox.
@@ -123,13 +132,12 @@ impl<O: Outbox> Relay<O> {
                 state.last
             )));
         }
-        let opened = Opened { connection, stream, lineage, cluster, last: state.last, losses: stats.losses };
+        let first = first.max(kept).max(state.first);
+        let opened = Opened { connection, stream, lineage, cluster, first, last: state.last, losses: stats.losses };
         if at_work(Bug::SkipOutboxOnLeaderChange) {
             return Ok(Opened { last: emitted, ..opened });
         }
-        if state.last >= first && state.last >= kept {
-            self.check_end(&opened, first.max(kept), stats.acked).await?;
-        }
+        self.check_end(&opened, stats.acked).await?;
         Ok(opened)
     }
 
@@ -149,37 +157,24 @@ impl<O: Outbox> Relay<O> {
         Ok(low)
     }
 
-    async fn row(&self, seq: u64) -> Result<Option<Event>, RelayError> {
+    pub(super) async fn row(&self, seq: u64) -> Result<Option<Event>, RelayError> {
         let rows = self.outbox.rows(seq - 1, 1).await?;
         Ok(rows.events.into_iter().next().filter(|event| event.seq == seq))
     }
 
-    /// Checks that the stream's last messages, from `first` on, are this ledger's events.
+    /// Checks that the stream's last messages are this ledger's events.
     ///
     /// Checking only the last message is not enough: a stray message can take one event's sequence number, and the
     /// later events of the same window are then accepted after it. So up to a window of messages is compared, back to
-    /// the ledger's last checkpoint. A message that has aged out of the stream cannot be compared.
-    async fn check_end(&self, opened: &Opened, first: u64, acked: u64) -> Result<(), RelayError> {
-        let unchecked = opened.last.saturating_sub(self.settings.window_max as u64).max(acked);
-        let mut after = unchecked.min(opened.last - 1).max(first - 1);
-        while after < opened.last {
-            let limit = COMPARED_AT_ONCE.min(opened.last - after);
-            let rows = self.outbox.rows(after, limit as usize).await?.events;
-            let Some(last) = rows.last() else { break };
-            after = last.seq;
-            let stored =
-                try_join_all(rows.iter().map(|row| opened.connection.message(&opened.stream, row.seq))).await?;
-            for (row, stored) in rows.iter().zip(stored) {
-                if let Some(what) = stored.and_then(|stored| difference(row, &opened.cluster, &stored)) {
-                    let (seq, stream) = (row.seq, &opened.stream);
-                    return Err(foreign(
-                        stream,
-                        format!("message {seq} of {stream} is not event {seq} of this ledger ({what})"),
-                    ));
-                }
-            }
-        }
-        Ok(())
+    /// the ledger's last checkpoint. A missing message is left to the [audit](Relay::audit).
+    async fn check_end(&self, opened: &Opened, acked: u64) -> Result<(), RelayError> {
+        let Opened { connection, stream, first, last, .. } = opened;
+        let unchecked = last.saturating_sub(self.settings.window_max as u64).max(acked);
+        let from = (unchecked + 1).min(*last).max(*first);
+        let report = compare(&OutboxRows(&*self.outbox), &**connection, stream, from..=*last, Duration::ZERO).await?;
+        report.foreign.map_or(Ok(()), |(seq, what)| {
+            Err(foreign(stream, format!("message {seq} of {stream} is not event {seq} of this ledger ({what})")))
+        })
     }
 
     /// Checks that the stream still ends at `confirmed`. Otherwise the session fails, and the next one investigates.
@@ -194,7 +189,7 @@ impl<O: Outbox> Relay<O> {
         }
     }
 
-    async fn publish_loop(&self, opened: Opened, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
+    async fn publish_loop(&self, opened: &Opened, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
         let now = Instant::now();
         let mut window = Window {
             acks: FuturesOrdered::new(),
@@ -217,7 +212,7 @@ impl<O: Outbox> Relay<O> {
                 (index, more) = (rows.index, rows.stats.last > window.sent + rows.events.len() as u64);
                 queue.extend(rows.events);
             }
-            self.send(&opened, &mut window, &mut queue).await?;
+            self.send(opened, &mut window, &mut queue).await?;
             self.start_checkpoint(&mut checkpoint, window.confirmed, opened.losses);
             match self.next(&mut window, &mut checkpoint, queue.is_empty() && !more, index).await? {
                 Step::Acknowledged(seq) => {
@@ -239,7 +234,7 @@ impl<O: Outbox> Relay<O> {
                 Step::Tick if !self.outbox.leads() => return Err(RelayError::NotLeader),
                 Step::Tick => {
                     if window.acks.is_empty() && window.confirmed_at.elapsed() >= self.settings.stream_poll_interval {
-                        self.poll_end(&opened, window.confirmed).await?;
+                        self.poll_end(opened, window.confirmed).await?;
                         window.confirmed_at = Instant::now();
                     }
                     if window.acks.is_empty() && spread.elapsed() >= self.settings.spread_interval {
@@ -334,21 +329,4 @@ fn foreign(stream: &str, finding: String) -> RelayError {
          one, or its ledger was given up, run `nats stream rm {stream}`: the relay then fills a new stream from the outbox. \
          If a backup was restored twice, restore it again with a higher --lineage"
     ))
-}
-
-/// Returns the difference between a stored message and the event that it should be, or `None` if there is none.
-pub(crate) fn difference(event: &Event, cluster: &str, stored: &Stored) -> Option<String> {
-    let wanted = wire::publish(event, cluster);
-    let id = |name| stored.message.header(name).unwrap_or_default();
-    let wanted_id = wanted.headers.iter().find(|(name, _)| *name == wire::header::CE_ID).map(|(_, id)| id.as_str());
-    if wanted_id != Some(id(wire::header::CE_ID)) {
-        return Some(format!("its id is {:?}", id(wire::header::CE_ID)));
-    }
-    if wanted.subject != stored.message.subject {
-        return Some(format!("its subject is {}", stored.message.subject));
-    }
-    // Another build may have written a field that is unknown here.
-    let known = || wire::rewritten(|name| stored.message.header(name), &stored.message.body);
-    let is_equal = wanted.body == stored.message.body || known().is_some_and(|body| wanted.body == body);
-    (!is_equal).then(|| "its body differs".into())
 }

@@ -1,11 +1,16 @@
 //! The status of the relay, for operators and metrics. Each change is logged once.
 
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
 
 use super::RelayError;
 use crate::outbox::OutboxStats;
+
+/// Lost events are reported for this time. Nothing shows when an operator has dealt with them.
+const LOST_REPORTED_FOR: Duration = Duration::from_secs(3_600);
 
 /// The phases of the relay.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +46,9 @@ pub struct Status {
     pub trouble: Option<String>,
     /// The number of sessions that ended with an error since this node started.
     pub errors: u64,
+    /// The names of the events that were last found lost or changed, and when they were first found.
+    #[serde(skip)]
+    lost: Option<(String, Instant)>,
 }
 
 impl Phase {
@@ -57,6 +65,11 @@ impl Phase {
 }
 
 impl Status {
+    /// Names the events that this node has found lost or changed within the last hour, with their types and entities.
+    pub fn lost_lately(&self) -> Option<String> {
+        self.lost.clone().filter(|(_, found)| found.elapsed() < LOST_REPORTED_FOR).map(|(names, _)| names)
+    }
+
     fn advance(&mut self, published: u64) {
         self.published = published;
         self.waiting = self.emitted.saturating_sub(published);
@@ -124,6 +137,16 @@ impl SharedStatus {
         self.change(|status| {
             status.advance(published);
             status.mark_relaying();
+        });
+    }
+
+    /// Records the result of an audit. Every session finds the same events again, which does not renew their report.
+    pub fn record_lost(&self, names: String) {
+        self.change(|status| {
+            if status.lost.as_ref().is_none_or(|(known, _)| *known != names) {
+                tracing::error!("the broker has lost or changed {names}");
+                status.lost = Some((names, Instant::now()));
+            }
         });
     }
 
