@@ -33,7 +33,7 @@ impl App {
         Reach { after, rows_max, pages_max }: Reach<'_>,
         find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
     ) -> Result<Reading<Page<T>>, ApiError> {
-        let Reading { index, now_ms, extensions_max, version, .. } = self.read(consistency, |_| Ok(())).await?;
+        let Reading { index, now_ms, time, extensions_max, version, .. } = self.read(consistency, |_| Ok(())).await?;
         let mut page = Page { rows: Vec::new(), next: after.cloned() };
         let mut step = |state: &Ledger| -> Result<bool, StoreError> {
             let more = find(state, page.next.as_ref(), (rows_max - page.rows.len()).min(PAGE_ROWS_MAX))?;
@@ -42,7 +42,7 @@ impl App {
             Ok(page.next.is_none() || page.rows.len() >= rows_max)
         };
         self.read_in_steps(pages_max, &mut step).await?;
-        Ok(Reading { value: page, index, now_ms, extensions_max, version })
+        Ok(Reading { value: page, index, now_ms, time, extensions_max, version })
     }
 
     /// Repeats `step` on this node's state until it is done, or has run as often as `pages_max` pages allow.

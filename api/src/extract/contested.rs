@@ -14,7 +14,7 @@ use holdfast_raft::node::Consistency;
 
 use crate::app::{App, Ledger, RefusedCommand};
 
-/// Returns a refusal in a state, at a ledger time.
+/// Returns a refusal in a state, at a time.
 type Check<'a> = dyn Fn(&Ledger, u64) -> Result<Option<Refusal>, StoreError> + Sync + 'a;
 
 /// Returns the refusal of a command that locks tickets or waits for them, if it is certain.
@@ -60,10 +60,25 @@ pub fn is_any_taken(app: &App, tickets: &[TicketId]) -> bool {
 
 /// Returns the refusal that `check` finds in this node's state, and again in a linearizable read.
 async fn confirmed(app: &App, check: &Check<'_>) -> Option<RefusedCommand> {
-    let at = |now_ms: u64| move |state: &Ledger| check(state, now_ms.max(state.meta().now_ms));
+    let now = |state: &Ledger| check(state, app.time_of(state).now_ms);
     // A local read is cheap, and usually shows that the tickets are free.
-    let local = app.read(Consistency::Stale, at(0)).await.ok()?;
-    local.value?;
-    let read = app.read(Consistency::Linearizable, at(local.now_ms)).await.ok()?;
+    app.read(Consistency::Stale, now).await.ok()?.value?;
+    let read = app.read(Consistency::Linearizable, |state| certain(app, state, check)).await.ok()?;
     Some(RefusedCommand::new(read.value?, read.now_ms, read.index))
+}
+
+/// Returns the refusal that `check` finds, unless the leader's clock could decide otherwise.
+///
+/// Tickets stay taken until an entry frees them. But a price begins and a pass ends without one, so such a refusal must
+/// hold at every time that the leader could give the command.
+fn certain(app: &App, state: &Ledger, check: &Check<'_>) -> Result<Option<Refusal>, StoreError> {
+    let has_time = app.node.agreed_time_ms() > 0;
+    let time = app.time_of(state);
+    let refusal = check(state, time.now_ms)?;
+    if !matches!(refusal, Some(Refusal::Price(_) | Refusal::AboveMaxPrice { .. } | Refusal::Room(_))) {
+        return Ok(refusal);
+    }
+    let latest_ms = time.now_ms + app.node.agreed_time_error_ms();
+    let holds = has_time && check(state, time.earliest_ms)? == refusal && check(state, latest_ms)? == refusal;
+    Ok(refusal.filter(|_| holds))
 }

@@ -128,7 +128,7 @@ impl Seen {
             let organiser = query::show(state, *show)?.and_then(|show| show.organiser).unwrap_or_default();
             is_staff = is_staff && query::may(state, caller.principal(), organiser, Permission::FindOrders)?;
         }
-        let (user, now_ms) = (caller.signed_in.user, app.ledger_clock.observe(state.meta().now_ms));
+        let (user, now_ms) = (caller.signed_in.user, app.time_of(state).now_ms);
         let views = views(state, (id, &order), (!is_staff).then_some(user), now_ms)?;
         Ok(Some(Seen { is_own: !is_staff && (order.user == user || !views.is_empty()), views, is_staff }))
     }

@@ -411,9 +411,9 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
         }
         let read = |state: &Ledger| Ok((payment_and_order(state, id)?, state.store().watch([id.0])));
         seen = match app.read_own(index, read).await {
-            Ok(Reading { value: (value, begun), index, now_ms, extensions_max, version }) => {
+            Ok(Reading { value: (value, begun), index, now_ms, time, extensions_max, version }) => {
                 watch = Some(begun);
-                Reading { value, index, now_ms, extensions_max, version }
+                Reading { value, index, now_ms, time, extensions_max, version }
             }
             // The payment has begun, and continues even if this node stops.
             Err(_) => return undecided(),

@@ -17,6 +17,7 @@ use http::{HeaderMap, StatusCode};
 use serde::Serialize;
 use utoipa::ToSchema;
 
+use crate::app::clock::ReadTime;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::Caller;
@@ -89,11 +90,11 @@ struct TicketLine {
 }
 
 impl<'a> PlaceView<'a> {
-    fn new(id: TicketId, stand: &'a TicketLine, now_ms: u64) -> PlaceView<'a> {
+    fn new(id: TicketId, stand: &'a TicketLine, time: ReadTime) -> PlaceView<'a> {
         let TicketLine { ticket, position, held_until_ms } = stand;
         let stands = position.as_ref();
         let offered_until_ms = stands.and_then(|stands| stands.offered_until_ms);
-        let left_s = |until_ms: u64| until_ms.saturating_sub(now_ms).div_ceil(1_000);
+        let left_s = |until_ms: u64| time.seconds_until(until_ms);
         PlaceView {
             ticket_id: id,
             title: &ticket.title,
@@ -111,7 +112,7 @@ impl<'a> PlaceView<'a> {
             offer_expires_in_seconds: offered_until_ms.map(left_s),
             reserved_until: held_until_ms.map(rfc3339),
             reserved_for_seconds: held_until_ms.map(left_s),
-            server_time: rfc3339(now_ms),
+            server_time: rfc3339(time.now_ms),
         }
     }
 }
@@ -174,7 +175,7 @@ async fn leave(
 
 fn respond(status: StatusCode, id: TicketId, seen: Reading<Option<TicketLine>>) -> Result<Response, ApiError> {
     let stand = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
-    Ok(json(status, &PlaceView::new(id, &stand, seen.now_ms), seen.index))
+    Ok(json(status, &PlaceView::new(id, &stand, seen.time), seen.index))
 }
 
 fn standing(state: &Ledger, user: UserId, id: TicketId) -> Result<Option<TicketLine>, StoreError> {
@@ -198,6 +199,6 @@ async fn list(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -
         stands.filter_map(Result::transpose).collect::<Result<Vec<_>, StoreError>>()
     };
     let seen = app.read(freshness, find).await?;
-    let views: Vec<_> = seen.value.iter().map(|(id, stand)| PlaceView::new(*id, stand, seen.now_ms)).collect();
+    let views: Vec<_> = seen.value.iter().map(|(id, stand)| PlaceView::new(*id, stand, seen.time)).collect();
     Ok(json(StatusCode::OK, &views, seen.index))
 }

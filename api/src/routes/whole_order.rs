@@ -56,7 +56,7 @@ async fn whole_order(
     let (parts, order) = seen.value.unzip();
     let (order, parts) = (owned(order, &caller, seen.index)?, parts.expect("an owned order has been read"));
     let whole = WholeOrder {
-        order: OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&parts.details),
+        order: OrderView::new(id, &order, seen.time, seen.extensions_max).with(&parts.details),
         show: parts.show.as_ref().map(|show| show.view(None)),
         payment: parts.payment.as_ref().map(|(id, it)| PaymentView::for_payer(*id, it, &order, parts.attempts_left)),
         tickets: parts.held.iter().flat_map(|held| held.views(&app, false)).collect(),
@@ -106,12 +106,7 @@ impl Parts {
             receipts: receipts::visible(state, id, caller.principal())?,
             email: OrderEmail::read(state, caller, id)?,
             methods: query::methods_of_order(state, order)?,
-            answers: answers::views(
-                state,
-                (id, order),
-                Some(order.user),
-                app.ledger_clock.observe(state.meta().now_ms),
-            )?,
+            answers: answers::views(state, (id, order), Some(order.user), app.time_of(state).now_ms)?,
         })
     }
 }

@@ -38,7 +38,7 @@ pub async fn order(
     let seen = app.read(freshness, |state| query::order(state, id)).await?;
     let order = seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
     let details = OrderDetails::of(&app, &[(id, &order)]).await;
-    let view = OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&details);
+    let view = OrderView::new(id, &order, seen.time, seen.extensions_max).with(&details);
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 

@@ -8,6 +8,11 @@ impl Node {
     pub fn agreed_time_ms(&self) -> u64 {
         self.core().guard.now_ms()
     }
+
+    /// Returns how far another node's agreed time may be from this one's, in milliseconds.
+    pub fn agreed_time_error_ms(&self) -> u64 {
+        2 * self.core().settings.clock_tolerance_ms
+    }
 }
 
 impl Core {

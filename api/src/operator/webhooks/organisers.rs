@@ -49,9 +49,10 @@ async fn own(app: &App, caller: &Caller) -> Result<Reading<OwnWebhooks>, ApiErro
         webhooks.retain(|(_, webhook)| webhook.organiser == Some(organiser));
         Ok(query::permit(state, principal, organiser, Permission::Shows)?.map(|()| OwnWebhooks { organiser, webhooks }))
     };
-    let Reading { value, index, now_ms, extensions_max, version } = app.read(Consistency::Linearizable, read).await?;
+    let Reading { value, index, now_ms, time, extensions_max, version } =
+        app.read(Consistency::Linearizable, read).await?;
     let value = value.map_err(|refusal| refused(&refusal, now_ms).log_index(index))?;
-    Ok(Reading { value, index, now_ms, extensions_max, version })
+    Ok(Reading { value, index, now_ms, time, extensions_max, version })
 }
 
 /// `GET /api/organisers/me/webhooks`: returns the organiser's webhooks, without their secrets.

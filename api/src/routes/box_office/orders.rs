@@ -71,7 +71,7 @@ pub async fn show_orders(
     let is_reference = match named.value {
         Named::Orders(rows) => {
             let page = Page { rows, next: None };
-            return Ok(listing.respond_with_page(&page, named.index, |it| it.view(named.now_ms, named.extensions_max)));
+            return Ok(listing.respond_with_page(&page, named.index, |it| it.view(named.time, named.extensions_max)));
         }
         Named::Reference => true,
         Named::Nothing => false,
@@ -93,7 +93,7 @@ pub async fn show_orders(
         Ok(Page { rows, next })
     };
     let seen = listing.search_long(&app, find).await?;
-    Ok(listing.respond(&seen, |order| order.view(seen.now_ms, seen.extensions_max)))
+    Ok(listing.respond(&seen, |order| order.view(seen.time, seen.extensions_max)))
 }
 
 /// What a search names exactly.

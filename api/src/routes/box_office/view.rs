@@ -14,6 +14,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 
+use crate::app::clock::ReadTime;
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::session::Caller;
 use crate::model::orders::OrderView;
@@ -128,8 +129,8 @@ impl ShowOrder {
         order.map(|order| ShowOrder::read(state, reader, (id, order))).transpose()
     }
 
-    pub fn view(&self, now_ms: u64, extensions_max: u32) -> OrderView<'_> {
-        let mut view = OrderView::new(self.id, &self.order, now_ms, extensions_max).with(&self.details);
+    pub fn view(&self, time: ReadTime, extensions_max: u32) -> OrderView<'_> {
+        let mut view = OrderView::new(self.id, &self.order, time, extensions_max).with(&self.details);
         view.email = self.email.as_deref().map(Cow::from);
         view.issued_by = self.issued_by.as_deref().map(Cow::from);
         view.may_refund = self.may_refund;
@@ -169,7 +170,7 @@ impl ShowOrder {
 
 pub fn respond(status: StatusCode, seen: &Reading<Option<ShowOrder>>) -> Result<Response, ApiError> {
     let order = seen.value.as_ref().ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
-    Ok(json(status, &order.view(seen.now_ms, seen.extensions_max), seen.index))
+    Ok(json(status, &order.view(seen.time, seen.extensions_max), seen.index))
 }
 
 /// Responds with the order that a command has issued or changed.

@@ -108,7 +108,7 @@ pub async fn door(
         admitted: counts.admitted,
         expected,
         conflicts: counts.conflicts,
-        now: rfc3339((app.settings.wall_clock)()),
+        now: rfc3339(app.now_ms()),
         admits_from: rfc3339(*window.start()),
         admits_until: rfc3339(*window.end()),
         issuer: &app.settings.issuer,

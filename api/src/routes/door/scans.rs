@@ -153,8 +153,9 @@ async fn admit(
     scan: u64,
     any_day: bool,
 ) -> Result<(Option<Rejection>, u64), ApiError> {
-    if !any_day && !entry_window::of_show(&staff.show).contains(&(app.settings.wall_clock)()) {
-        let seen = app.read(Consistency::Stale, |state| would_admit(state, staff, code, app.now_s() * 1_000)).await?;
+    let now_ms = app.now_ms();
+    if !any_day && !entry_window::of_show(&staff.show).contains(&now_ms) {
+        let seen = app.read(Consistency::Stale, |state| would_admit(state, staff, code, now_ms)).await?;
         if seen.value {
             return Ok((Some(Rejection::OtherDay), seen.index));
         }

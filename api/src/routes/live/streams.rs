@@ -149,8 +149,8 @@ impl Watched for TicketWatched {
         if before == Some(now) || self.known.take() == Some(ticket.version) {
             return Ok(Vec::new());
         }
-        let now_ms = app.ledger_clock.observe(state.meta().now_ms);
-        let view = Views::new(state.meta().version, now_ms).of(self.id, &ticket).held_until(held_until_ms, now_ms);
+        let time = app.time_of(state);
+        let view = Views::new(state.meta().version, time.now_ms).of(self.id, &ticket).held_until(held_until_ms, time);
         Ok(vec![Frame::new("ticket", Some(state.meta().index), &view)])
     }
 }
@@ -189,9 +189,9 @@ impl Watched for OrderWatched {
             return Ok(Vec::new());
         }
         self.sent = now;
-        let now_ms = app.ledger_clock.observe(state.meta().now_ms);
+        let time = app.time_of(state);
         let details = OrderDetails::read(state, &[(self.id, &order)])?;
-        let view = OrderView::new(self.id, &order, now_ms, state.meta().policy.lock_extensions_max).with(&details);
+        let view = OrderView::new(self.id, &order, time, state.meta().policy.lock_extensions_max).with(&details);
         Ok(vec![Frame::new("order", Some(state.meta().index), &view)])
     }
 }

@@ -172,7 +172,7 @@ pub async fn respond(
     if let Some(response) = read.and_then(|headers| tag.not_modified(headers, seen.index)) {
         return Ok(response);
     }
-    let view = OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&details);
+    let view = OrderView::new(id, &order, seen.time, seen.extensions_max).with(&details);
     let mut response = json(status, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)
@@ -182,7 +182,7 @@ pub async fn respond(
 pub async fn respond_page(app: &App, listing: &Paging, seen: &Reading<Page<(OrderId, Order)>>) -> Response {
     let orders: Vec<(OrderId, &Order)> = seen.value.rows.iter().map(|(id, order)| (*id, order)).collect();
     let details = OrderDetails::of(app, &orders).await;
-    listing.respond(seen, |(id, order)| OrderView::new(*id, order, seen.now_ms, seen.extensions_max).with(&details))
+    listing.respond(seen, |(id, order)| OrderView::new(*id, order, seen.time, seen.extensions_max).with(&details))
 }
 
 /// Responds with the order that a command has created or changed, in its current state.

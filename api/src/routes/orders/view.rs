@@ -7,6 +7,7 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::id::OrderId;
 
+use crate::app::clock::ReadTime;
 use crate::model::line_category::LineCategory;
 use crate::model::orders::{LineView, OrderView, SeenTicket};
 use crate::model::refunds::TicketRefund;
@@ -16,7 +17,7 @@ use crate::routes::line_changes::LineChange;
 use crate::routes::order_details::OrderDetails;
 
 impl<'a> OrderView<'a> {
-    pub fn new(id: OrderId, order: &'a Order, now_ms: u64, extensions_max: u32) -> OrderView<'a> {
+    pub fn new(id: OrderId, order: &'a Order, time: ReadTime, extensions_max: u32) -> OrderView<'a> {
         let delivery = |ticket| order.delivery(ticket);
         let is_awaited = |ticket| order.awaited_deliveries().any(|it| it.ticket == ticket);
         let line = |line: &'a holdfast_ledger::entities::OrderLine| LineView {
@@ -47,7 +48,7 @@ impl<'a> OrderView<'a> {
             refused_until: None,
         };
         let tickets: Vec<_> = order.lines.iter().map(line).collect();
-        let left_ms = if order.status.holds_tickets() { order.deadline_ms.saturating_sub(now_ms) } else { 0 };
+        let left_s = if order.status.holds_tickets() { time.seconds_until(order.deadline_ms) } else { 0 };
         OrderView {
             id,
             status: convert::order_status(order.status),
@@ -67,12 +68,12 @@ impl<'a> OrderView<'a> {
             language: order.tagged.language.map(Into::into),
             refunds: Vec::new(),
             refund_request: None,
-            expires_in_seconds: left_ms.div_ceil(1_000),
+            expires_in_seconds: left_s,
             extensions_left: match order.status {
-                OrderStatus::Created if left_ms > 0 => extensions_max.saturating_sub(order.extensions),
+                OrderStatus::Created if left_s > 0 => extensions_max.saturating_sub(order.extensions),
                 _ => 0,
             },
-            server_time: rfc3339(now_ms),
+            server_time: rfc3339(time.now_ms),
             reason: match order.status {
                 OrderStatus::Cancelled(reason) => Some(reason.into()),
                 _ => None,

@@ -84,7 +84,7 @@ fn view(state: &Ledger, now_ms: u64, (id, member): (RequestId, StaffMember)) -> 
 pub async fn list_staff(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
     let organiser = acting::workplace(&app, &caller, Permission::Shows, freshness).await?;
     let read = |state: &Ledger| -> Result<Vec<StaffView>, StoreError> {
-        let now_ms = app.ledger_clock.observe(state.meta().now_ms);
+        let now_ms = app.time_of(state).now_ms;
         query::staff(state, organiser)?.into_iter().map(|row| view(state, now_ms, row)).collect()
     };
     let seen = app.read(freshness, read).await?;

@@ -94,7 +94,7 @@ pub async fn overdue_deliveries(
     _: OperatorReader,
     listing: Paging,
 ) -> Result<Response, ApiError> {
-    let now_ms = app.now_s() * 1_000;
+    let now_ms = app.now_ms();
     let read = |state: &Ledger, after: Option<&Cursor>, limit| {
         let page = query::overdue_deliveries(state, now_ms.max(state.meta().now_ms), after, limit)?;
         let mut rows = page.rows.into_iter().map(|row| Listed::read(state, row)).collect::<Result<Vec<_>, _>>()?;

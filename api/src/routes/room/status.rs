@@ -47,7 +47,7 @@ impl RoomReading {
     pub fn read(app: &App, state: &Ledger, id: ShowId) -> Result<Option<RoomReading>, StoreError> {
         let Some((room, show)) = query::room(state, id)?.zip(query::show(state, id)?) else { return Ok(None) };
         let ledger_ms = state.meta().now_ms;
-        let now_ms = app.node.agreed_time_ms().max(app.ledger_clock.observe(ledger_ms));
+        let now_ms = app.time_of(state).now_ms;
         let (categories, closed) = (query::categories(state, &show)?, query::closed(state, &show, now_ms)?);
         let sum = |of: fn(&Stock) -> u32| categories.iter().map(|(_, category)| of(&category.stock)).sum();
         let stock =
@@ -60,10 +60,10 @@ impl RoomReading {
         let mut index = 0;
         for consistency in [Consistency::Stale, Consistency::Linearizable] {
             let seen = app.read(consistency, |state| RoomReading::read(app, state, id)).await?;
-            let Reading { value, now_ms, extensions_max, version, .. } = seen;
+            let Reading { value, now_ms, time, extensions_max, version, .. } = seen;
             index = seen.index;
             if let Some(value) = value.filter(|found| wanted(&found.show)) {
-                return Ok(Reading { value, index, now_ms, extensions_max, version });
+                return Ok(Reading { value, index, now_ms, time, extensions_max, version });
             }
         }
         Err(refused(&Refusal::Room(RoomRefusal::NotFound), 0).log_index(index))

@@ -189,7 +189,7 @@ pub async fn relocate(
     let show = own_show(&app, &caller, id).await?;
     check_published(id, &show)?;
     let (change, tagged) = body.parse::<ShowBody>()?.change(&show)?;
-    let (details, now_ms, mut errors) = (&change.date.details, app.now_s() * 1_000, FieldErrors::default());
+    let (details, now_ms, mut errors) = (&change.date.details, app.now_ms(), FieldErrors::default());
     let zone = details.zone.as_deref().and_then(|name| Zone::read(name).ok());
     let refunds_end_ms = errors.time_ms(filled(sent.refunds_until), "refundsUntil", zone.as_ref());
     let read = (message(sent.message, &mut errors), errors.flag(sent.dry_run, "dryRun"));

@@ -60,7 +60,7 @@ impl Detailed {
             Some((caller, organiser)) => query::may(state, caller.principal(), organiser, Permission::View)?,
             None => false,
         };
-        let now_ms = app.ledger_clock.observe(state.meta().now_ms);
+        let now_ms = app.time_of(state).now_ms;
         let seller = crate::routes::organisers::views::seller_of(state, &show)?;
         let sees_codes = is_staff && reader.is_some_and(Caller::sees_codes);
         let availability = match show.organiser {

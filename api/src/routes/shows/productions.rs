@@ -111,7 +111,7 @@ async fn times_in_zone(app: &App, show: &Show, new: &DateDetails) -> Result<BTre
 
 /// Rejects a new start in the past, where the ledger does not decide.
 pub fn check_start(app: &App, show: &Show, change: &ShowChange) -> Result<(), ApiError> {
-    let (starts_ms, now_ms) = (change.date.details.starts_ms, app.now_s() * 1_000);
+    let (starts_ms, now_ms) = (change.date.details.starts_ms, app.now_ms());
     if show.status == ShowStatus::Published && starts_ms != show.details.starts_ms && starts_ms <= now_ms {
         return Err(refused(&Refusal::StartInPast, now_ms));
     }
@@ -120,7 +120,7 @@ pub fn check_start(app: &App, show: &Show, change: &ShowChange) -> Result<(), Ap
 
 /// Returns the other dates of a show's production that have neither begun nor been cancelled.
 pub async fn coming_dates(app: &App, id: ShowId, show: &Show) -> Result<Vec<ShowId>, ApiError> {
-    let (from_ms, mut dates, mut after) = (app.now_s() * 1_000, Vec::new(), None);
+    let (from_ms, mut dates, mut after) = (app.now_ms(), Vec::new(), None);
     loop {
         let read = |state: &Ledger| query::dates_of_production(state, show, from_ms, after.as_ref(), PAGE_ROWS_MAX);
         let Page { rows, next } = app.read(Consistency::Stale, read).await?.value;

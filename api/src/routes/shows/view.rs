@@ -24,7 +24,7 @@ pub struct StockedShow {
 
 impl StockedShow {
     pub fn read(app: &App, state: &Ledger, id: ShowId, show: Show) -> Result<StockedShow, StoreError> {
-        let availability = query::availability(state, id, &show, app.ledger_clock.observe(state.meta().now_ms))?;
+        let availability = query::availability(state, id, &show, app.time_of(state).now_ms)?;
         Ok(StockedShow { id, show, availability, own: None })
     }
 }

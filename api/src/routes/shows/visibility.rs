@@ -69,9 +69,9 @@ pub fn check_version<T>(seen: &Reading<T>) -> Result<(), ApiError> {
 /// Returns what was read about a show, or 404.
 pub fn found<T>(seen: Reading<Option<T>>) -> Result<Reading<T>, ApiError> {
     check_version(&seen)?;
-    let Reading { value, index, now_ms, extensions_max, version } = seen;
+    let Reading { value, index, now_ms, time, extensions_max, version } = seen;
     let value = value.ok_or_else(|| ApiError::not_found("show_not_found").log_index(index))?;
-    Ok(Reading { value, index, now_ms, extensions_max, version })
+    Ok(Reading { value, index, now_ms, time, extensions_max, version })
 }
 
 /// Returns the current state of a show that the caller may change. The ledger checks that again.

@@ -267,8 +267,9 @@ async fn check(app: &App, text: &str) -> Result<Response, ApiError> {
         Ok(signed) => signed,
         Err(reason) => return Ok(not_good(app.node.status().applied_index, reason, None)),
     };
+    let now_ms = app.now_ms();
     let find = |state: &Ledger| {
-        let admission = query::admission_at(state, signed.ticket, app.now_s() * 1_000)?;
+        let admission = query::admission_at(state, signed.ticket, now_ms)?;
         // A guest who joins an account is erased, and the account has their orders.
         let signed_for = signed.rest.map(|(buyer, _)| query::user(state, buyer)).transpose()?.flatten();
         let has_moved = signed_for.is_some_and(|buyer| buyer.erased);

@@ -290,7 +290,7 @@ async fn ticket_response(
     let seen = app.result_of(done, take, |state| ticket_held(state, id)).await?;
     let (ticket, held_until_ms) = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found"))?;
     let views = Views::new(seen.version, seen.now_ms).read_by(Some(caller));
-    let view = views.of(id, &ticket).held_until(held_until_ms, seen.now_ms);
+    let view = views.of(id, &ticket).held_until(held_until_ms, seen.time);
     let mut response = json(status, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag(&ticket, held_until_ms, views.has_ended(&ticket), false).value());
     Ok(marked(response, done.replayed))
@@ -356,7 +356,7 @@ pub async fn show(
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);
     }
-    let mut view = views.of(id, &ticket).held_until(held_until_ms, seen.now_ms);
+    let mut view = views.of(id, &ticket).held_until(held_until_ms, seen.time);
     view.seller_gone = is_gone.then_some(true);
     let mut response = json(StatusCode::OK, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());

@@ -9,6 +9,7 @@ use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::version::{FIRST, Version};
 use holdfast_raft::node::Consistency;
 
+use crate::app::clock::ReadTime;
 use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
 use crate::model::payouts::DeliveryName;
@@ -20,7 +21,7 @@ use crate::versions;
 pub struct Views {
     /// The cluster version, whose rules decide when a sale ends.
     version: Version,
-    /// Ledger time.
+    /// The time of the read.
     now_ms: u64,
     /// The signed-in user who reads them.
     reader: Option<UserId>,
@@ -72,10 +73,10 @@ impl Views {
 }
 
 impl<'a> TicketView<'a> {
-    /// Adds the end of the lock or offer. `now_ms` is ledger time.
-    pub fn held_until(mut self, until_ms: Option<u64>, now_ms: u64) -> TicketView<'a> {
+    /// Adds the end of the lock or offer.
+    pub fn held_until(mut self, until_ms: Option<u64>, time: ReadTime) -> TicketView<'a> {
         self.reserved_until = until_ms.map(rfc3339);
-        self.reserved_for_seconds = until_ms.map(|until_ms| until_ms.saturating_sub(now_ms).div_ceil(1_000));
+        self.reserved_for_seconds = until_ms.map(|until_ms| time.seconds_until(until_ms));
         self
     }
 

@@ -8,7 +8,6 @@ use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use holdfast_testkit::client::Client;
-use holdfast_testkit::network;
 use holdfast_testkit::world::{SEED, World};
 use serde_json::{Value, json};
 
@@ -105,13 +104,11 @@ async fn a_silence_of_the_cluster_ends_neither_a_pass_nor_a_turn() {
     sale.open().await;
     let pass = sale.enter(&mut buyer, &used).await.is(201).body;
     sale.status_when(|room| room["frontier"].as_str().unwrap() > format!("{:016x}", 1).as_str()).await;
-    // A node's estimate of ledger time never goes back, so its reads now see the time eleven minutes ahead.
-    let app = sale.world.app();
-    app.ledger_clock.observe(app.node.agreed_time_ms() + 11 * 60_000);
-    let (mut buyer, mut visitor) = (buyer.at(&network::serve(app.clone())), sale.visitor.at(&network::serve(app)));
+    // The clocks move in one step, so no entry lies within these minutes.
+    tokio::time::advance(std::time::Duration::from_secs(11 * 60)).await;
     let later = buyer.get(&sale.show.path("/room/pass")).await.is(200).body;
     assert!(later["expiresAt"].as_str() > pass["expiresAt"].as_str(), "{pass} became {later}");
-    sale.enter(&mut visitor, &unused).await.is(201);
+    sale.enter(&mut sale.visitor.clone(), &unused).await.is(201);
 }
 
 #[tokio::test(start_paused = true)]

@@ -85,7 +85,7 @@ async fn a_turn_that_has_ended_is_never_announced() {
     absent.get(&room).await.has("data-phase=\"turn\"").has("Go on within 10 minutes");
     assert_eq!(entered.submit(&room, &format!("{room}/enter"), &[]).await.is(303).location, here);
 
-    app.ledger_clock.observe(app.node.agreed_time_ms() + 11 * 60_000);
+    tokio::time::advance(std::time::Duration::from_secs(11 * 60)).await;
     for visitor in [&entered, &absent] {
         let over = visitor.get(&room).await.is(200).has("Your turn is over").has_not("It is your turn");
         visitor.get(&here).await.is(200).has_not("Your turn");
