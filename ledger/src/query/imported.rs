@@ -4,10 +4,11 @@ use super::pages::{Cursor, List, Page, page};
 use crate::entities::{ImportFile, ImportKey, Order, Personal, Ticket};
 use crate::id::{OrderId, ShowId, TicketId};
 use crate::identity::Digest;
+use crate::limits::{PAGE_SCAN_MAX, STEP_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::rows::corrupt;
-use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 use crate::validity::Code;
 
@@ -106,6 +107,48 @@ pub fn tickets_of_file<S: Read>(
         let key = ImportKey::at_end(bytes).ok_or_else(|| corrupt(list.table, bytes, "malformed key"))?;
         ticket_of_file(state, show, file, key)
     })
+}
+
+/// Returns a step of the files that have tickets of a show. No index lists them by show, so it passes over the files of
+/// all shows, and reads two keys of each.
+pub fn files_of_show<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    after: Option<&Cursor>,
+) -> Result<Page<ImportFile>, StoreError> {
+    let first = |table, from: &[u8], to: Option<Vec<u8>>| {
+        let rows = state.store.range(table, from, to.as_deref(), Direction::Ascending, 1)?;
+        Ok::<_, StoreError>(rows.into_iter().next().map(|(key, _)| key))
+    };
+    let (table, mut rows) = (Table::ImportsByFile, Vec::new());
+    if first(Table::ImportedTickets, show.as_bytes(), prefix_end(show.as_bytes()))?.is_none() {
+        return Ok(Page { rows, next: None });
+    }
+    let mut last = after.cloned();
+    for _ in 0..STEP_SCAN_MAX {
+        let from = last.as_ref().map_or(Some(Vec::new()), |last| prefix_end(last.key()));
+        let Some(key) = from.map_or(Ok(None), |from| first(table, &from, None))? else {
+            return Ok(Page { rows, next: None });
+        };
+        let file = ImportFile(*key.first_chunk().ok_or_else(|| corrupt(table, &key, "short key"))?);
+        let prefix = file.prefix(show);
+        rows.extend(first(table, &prefix, prefix_end(&prefix))?.map(|_| file));
+        last = Some(Cursor::at(&file.0));
+    }
+    Ok(Page { rows, next: last })
+}
+
+/// Counts a page of [`tickets_of_file`] without reading the tickets. Returns their number, and the start of the next.
+pub fn count_of_file<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    file: ImportFile,
+    after: Option<&Cursor>,
+) -> Result<(usize, Option<Cursor>), StoreError> {
+    let prefix = file.prefix(show);
+    let (from, to) = (after.map_or(prefix.clone(), |last| [last.key(), &[0]].concat()), prefix_end(&prefix));
+    let rows = state.store.range(Table::ImportsByFile, &from, to.as_deref(), Direction::Ascending, PAGE_SCAN_MAX)?;
+    Ok((rows.len(), rows.last().filter(|_| rows.len() == PAGE_SCAN_MAX).map(|(key, _)| Cursor::at(key))))
 }
 
 fn use_of<S: Read>(state: &State<S>, known: KnownTicket) -> Result<Option<TicketUse>, StoreError> {

@@ -81,8 +81,8 @@ pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
 pub use group_seats::group_seats;
 pub use guests::{guests_with_purchases, holders, of_holders, owners, successor};
 pub use imported::{
-    FileTicket, ImportedBuyer, KnownTicket, TicketUse, barcode_of, imported_buyer, imported_ticket, ticket_of_file,
-    tickets_of_file,
+    FileTicket, ImportedBuyer, KnownTicket, TicketUse, barcode_of, count_of_file, files_of_show, imported_buyer,
+    imported_ticket, ticket_of_file, tickets_of_file,
 };
 pub use lost_charges::{
     WATCHED_CHARGES_MAX, last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled, watched_lost_charges,
