@@ -37,6 +37,63 @@ pub struct ImportProgress {
     /// With `check`: the first new tickets, as they were read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sample: Vec<ImportedLine>,
+    /// With `expectedTickets` or `sampleBarcode`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proof: Option<ImportProof>,
+}
+
+/// How a list of sales compares with `expectedTickets` and `sampleBarcode`.
+#[derive(Default, Serialize, Deserialize, ToSchema)]
+#[schema(as = SalesImportProof)]
+#[serde(rename_all = "camelCase")]
+pub struct ImportProof {
+    /// The valid tickets of the file, whether they are new or known. Absent if it has errors.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tickets: Option<usize>,
+    /// Present if that is not the expected number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub count_error: Option<String>,
+    /// Other readings that give the expected number, the likeliest first. One can fit by chance, so a person chooses.
+    pub proposals: Vec<ImportProposal>,
+    /// The line of the valid ticket that has the barcode.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub barcode_line: Option<u64>,
+    /// Present if no valid ticket has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub barcode_error: Option<String>,
+}
+
+impl ImportProof {
+    /// Returns why the file would not be imported.
+    pub fn errors(&self) -> impl Iterator<Item = &String> {
+        self.count_error.iter().chain(&self.barcode_error)
+    }
+}
+
+/// Another reading of a list of sales. Its members are added to those of the request with the same names.
+#[derive(Default, Serialize, Deserialize, ToSchema)]
+#[schema(as = SalesImportProposal)]
+#[serde(rename_all = "camelCase")]
+pub struct ImportProposal {
+    /// What it assumes, in English.
+    pub text: String,
+    pub columns: BTreeMap<String, String>,
+    pub states: BTreeMap<String, String>,
+    pub leave_out: BTreeMap<String, Vec<String>>,
+    pub leave_out_lines: Vec<u64>,
+}
+
+/// A file that has created tickets of a show.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = SalesImportRecord)]
+#[serde(rename_all = "camelCase")]
+pub struct EarlierImport {
+    /// The `importId` that undoes it.
+    pub id: String,
+    #[schema(value_type = Time)]
+    pub imported_at: Rfc3339,
+    /// The tickets that it has created for this show, including those that were refunded since.
+    pub tickets: usize,
 }
 
 /// The tickets of a list of sales for one date.

@@ -79,6 +79,8 @@ pub struct Problem {
     refunds_end_at: Option<Time>,
     admitted_at: Option<Time>,
     accounts_created_before: Option<Time>,
+    /// How a list of sales compares with what its request expects.
+    proof: Option<crate::model::imports::ImportProof>,
     /// The gate that has admitted the holder.
     gate: Option<String>,
     /// The path of the ticket's line.

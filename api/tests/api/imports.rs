@@ -216,3 +216,58 @@ async fn an_undo_reaches_other_dates_only_if_its_file_names_them() {
     }
     assert_eq!(counts(import(&mut later, LIST).await), [3, 0, 0, 0]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn nothing_is_imported_unless_the_number_and_the_barcode_fit() {
+    let mut show = room(9).await;
+    let text = "name,Koodi,Tila\nAda,K1001,maksettu\nBo,K1002,maksettu\nCy,K1003,peruttu\n";
+    let mut body = json!({"text": text, "expectedTickets": 2, "sampleBarcode": "K9999"});
+    let rejected = send(&mut show, body.clone()).await.is(400).body;
+    assert_eq!(each(&rejected["errors"], "code"), ["count_differs", "barcode_differs"]);
+    assert_eq!(preview(&mut show, body.clone()).await["proof"], rejected["proof"]);
+
+    for member in ["columns", "states"] {
+        body[member] = rejected["proof"]["proposals"][0][member].clone();
+    }
+    body["sampleBarcode"] = json!("K1002");
+    assert_eq!(counts(send(&mut show, body.clone()).await), [0, 2, 0, 0]);
+    assert_eq!(counts(send(&mut show, body).await), [2, 0, 0, 0]);
+    show.publish().await;
+    let gate = Gate::of(&show.organiser, &show.id, "North").await;
+    assert_eq!(gate.scan(&json!({"code": "K1001"}), "scan-0001").await["ticket"]["name"], "Ada");
+}
+
+#[tokio::test(start_paused = true)]
+async fn answers_that_change_the_columns_double_no_ticket() {
+    let mut show = room(9).await;
+    let text = "Tilaus,name,Ticket ID,Koodi\n1,Ada,7001,K1001\n2,Bo,7002,K1002\n";
+    counts(import(&mut show, text).await);
+    send(&mut show, json!({"text": text, "sampleBarcode": "K1001"})).await.is(400);
+    let later = json!({"text": format!("{text}3,Cy,7003,K1003\n"), "sampleBarcode": "K1003"});
+    assert_eq!(counts(send(&mut show, later).await), [2, 1, 0, 0]);
+
+    let text = "Tilaus,Nimi\n8,Di\n";
+    counts(send(&mut show, json!({"text": text, "columns": {"name": "Nimi"}})).await);
+    let other = send(&mut show, json!({"text": text, "columns": {"order": "Tilaus"}, "expectedTickets": 1})).await;
+    assert_eq!(other.is(409).body["errors"][0]["code"], "imported_differently");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_earlier_import_is_listed_and_undone_without_its_file() {
+    let (mut show, mut other) = (room(9).await, room(9).await);
+    let emailed = "order,email,quantity\n1,ada@example.com,2\n";
+    counts(import(&mut other, "name\nCy\n").await);
+    counts(import(&mut show, "name\nBo\n").await);
+    counts(import(&mut show, emailed).await);
+    let corrected = preview(&mut show, json!({"text": emailed.replace("ada@", "king@")})).await;
+    assert!(corrected["warnings"].to_string().contains("“Correct the address”"), "{corrected}");
+
+    let listed = show.send("GET", "/imports", Value::Null).await.is(200).body;
+    let id = &listed.as_array().unwrap().iter().find(|import| import["tickets"] == 2).unwrap()["id"];
+    send(&mut show, json!({"importId": id})).await.is(400);
+    let undo = json!({"importId": id, "undo": true});
+    assert!(preview(&mut show, undo.clone()).await["warnings"].to_string().contains("got by email"));
+    assert_eq!(counts(send(&mut other, undo.clone()).await), [0, 0, 0, 0]);
+    assert_eq!(counts(send(&mut show, undo).await), [0, 0, 2, 0]);
+    assert_eq!(each(&show.send("GET", "/imports", Value::Null).await.is(200).body, "tickets"), [1]);
+}

@@ -605,6 +605,7 @@ order-tickets-no-longer-valid =
     }
 order-bank-given-money-back = Ihre Bank hat Ihnen das Geld zurückgegeben
 order-this-order-has-ended = Diese Bestellung ist beendet
+order-import-undone = Der Veranstalter hat den Import dieser Tickets zurückgenommen: { $tickets }. Ihre Codes gelten nicht mehr. An Ihrer Zahlung ändert das nichts. Falls Sie keine neuen Tickets erhalten haben, fragen Sie den Veranstalter.
 order-list-refunds-shows-what = Die Liste der Erstattungen zeigt, was mit dem Geld geschehen ist.
 order-refund-did-not-arrive = Ihre Erstattung ist nicht angekommen
 order-money-came-back-us = Das Geld kam zu uns zurück. Wir wissen davon und senden es erneut.
@@ -722,7 +723,7 @@ order-show-all-count-tickets =
         [one] Ticket anzeigen
        *[other] Alle { $count } Tickets anzeigen
     }
-order-no-code-show = Diese Bestellung hat keinen Code mehr: Ihre Tickets wurden übertragen, weiterverkauft oder erstattet. Alle übrigen stehen unter <link>Meine Tickets</link>.
+order-no-code-show = Diese Bestellung hat keinen Code mehr: Ihre Tickets wurden übertragen, weiterverkauft, erstattet oder zurückgenommen. Alle übrigen stehen unter <link>Meine Tickets</link>.
 order-date-venue-or-seat = Datum, Ort oder Platz haben sich seit dem Kauf geändert. Passt Ihnen das nicht, beantragen Sie unten eine Erstattung.
 order-sent-ticket-changed = Datum, Ort oder Platz haben sich seit dem Kauf geändert. Passt Ihr Ticket nicht, beantragen Sie unten eine Erstattung. Der Verkäufer oder der Shop entscheidet.
 order-refusal-ends = Ab { $time } können Sie die Erstattung erneut beantragen.
@@ -874,7 +875,7 @@ wallet-all-my-tickets = Alle meine Tickets
 wallet-organiser-needs-answer = Der Veranstalter braucht noch eine Angabe zu diesem Ticket.
 wallet-no-ticket-here = Hier ist kein Ticket
 wallet-tickets-no-longer-valid = Tickets für { $name } sind nicht mehr gültig. Das Geld geht an die Person zurück, die sie bezahlt hat.
-wallet-hold-no-ticket-at = Unter dieser Adresse haben Sie kein Ticket. Vielleicht wurde es übertragen, weiterverkauft oder erstattet, oder es gehört zu einem anderen Konto.
+wallet-hold-no-ticket-at = Unter dieser Adresse haben Sie kein Ticket. Vielleicht wurde es übertragen, weiterverkauft, erstattet oder vom Veranstalter zurückgenommen, oder es gehört zu einem anderen Konto.
 wallet-offline-or-shop-does-not = Sie sind offline, oder der Shop antwortet nicht. Auf diesem Gerät gespeicherte Tickets öffnen sich trotzdem.
 wallet-tickets-and-orders = Tickets und Bestellungen
 orders = Bestellungen

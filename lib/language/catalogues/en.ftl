@@ -598,6 +598,7 @@ order-tickets-no-longer-valid =
     }
 order-bank-given-money-back = Your bank has given you the money back
 order-this-order-has-ended = This order has ended
+order-import-undone = The organiser has taken back the import of these tickets: { $tickets }. Their codes no longer admit. This does not change what you paid. If you have not received new tickets, ask the organiser.
 order-list-refunds-shows-what = The list of refunds shows what became of the money.
 order-refund-did-not-arrive = Your refund did not arrive
 order-money-came-back-us = The money came back to us. We know of it and will send it again.
@@ -715,7 +716,7 @@ order-show-all-count-tickets =
         [one] Show the ticket
        *[other] Show all { $count } tickets
     }
-order-no-code-show = This order has no code to show: its tickets were passed on, resold or refunded. <link>My tickets</link> has all that you hold.
+order-no-code-show = This order has no code to show: its tickets were passed on, resold, refunded or withdrawn. <link>My tickets</link> has all that you hold.
 order-date-venue-or-seat = The date, venue or seat has changed since you bought. If that does not suit you, ask for your money back below.
 order-sent-ticket-changed = The date, venue or seat has changed since you bought. If your ticket does not fit, ask for a refund below. The seller or the shop decides.
 order-refusal-ends = You can ask again from { $time }.
@@ -867,7 +868,7 @@ wallet-all-my-tickets = All my tickets
 wallet-organiser-needs-answer = The organiser needs an answer about this ticket.
 wallet-no-ticket-here = No ticket here
 wallet-tickets-no-longer-valid = Tickets for { $name } are no longer valid. The money goes back to whoever paid for them.
-wallet-hold-no-ticket-at = You hold no ticket at this address. It may have been passed on, resold or refunded, or it belongs to another account.
+wallet-hold-no-ticket-at = You hold no ticket at this address. It may have been passed on, resold, refunded or withdrawn by the organiser, or it belongs to another account.
 wallet-offline-or-shop-does-not = You are offline, or the shop does not respond. Tickets that are saved on this device still open.
 wallet-tickets-and-orders = Tickets and orders
 orders = Orders

@@ -613,6 +613,7 @@ order-tickets-no-longer-valid =
     }
 order-bank-given-money-back = Tu banco te ha devuelto el dinero
 order-this-order-has-ended = Este pedido ha finalizado
+order-import-undone = El organizador ha deshecho la importación de estas entradas: { $tickets }. Sus códigos ya no son válidos. Esto no cambia lo que pagaste. Si no has recibido entradas nuevas, pregunta al organizador.
 order-list-refunds-shows-what = La lista de reembolsos muestra qué ha sido del dinero.
 order-refund-did-not-arrive = Tu reembolso no ha llegado
 order-money-came-back-us = El dinero nos ha sido devuelto. Lo sabemos y lo enviaremos de nuevo.
@@ -726,7 +727,7 @@ order-show-all-count-tickets =
         [one] Ver la entrada
        *[other] Ver las { $count } entradas
     }
-order-no-code-show = Este pedido no tiene códigos: sus entradas se han cedido, revendido o reembolsado. En <link>Mis entradas</link> están todas las que tienes.
+order-no-code-show = Este pedido no tiene códigos: sus entradas se han cedido, revendido, reembolsado o retirado. En <link>Mis entradas</link> están todas las que tienes.
 order-date-venue-or-seat = La fecha, el recinto o el asiento han cambiado desde tu compra. Si no te conviene, solicita abajo un reembolso.
 order-sent-ticket-changed = La fecha, el recinto o el asiento han cambiado desde tu compra. Si tu entrada no te sirve, solicita abajo un reembolso. Decide el vendedor o la tienda.
 order-refusal-ends = Puedes volver a solicitarlo a partir del { $time }.
@@ -878,7 +879,7 @@ wallet-all-my-tickets = Todas mis entradas
 wallet-organiser-needs-answer = El organizador necesita una respuesta sobre esta entrada.
 wallet-no-ticket-here = Aquí no hay ninguna entrada
 wallet-tickets-no-longer-valid = Las entradas para { $name } ya no son válidas. El dinero se devuelve a quien las pagó.
-wallet-hold-no-ticket-at = No tienes ninguna entrada en esta dirección. Puede que se haya cedido, revendido o reembolsado, o que sea de otra cuenta.
+wallet-hold-no-ticket-at = No tienes ninguna entrada en esta dirección. Puede que se haya cedido, revendido, reembolsado o retirado, o que sea de otra cuenta.
 wallet-offline-or-shop-does-not = No tienes conexión o la tienda no responde. Las entradas guardadas en este dispositivo se abren igualmente.
 wallet-tickets-and-orders = Entradas y pedidos
 orders = Pedidos

@@ -9,6 +9,7 @@ use holdfast_api::model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_language::t;
 use holdfast_ledger::entities::PaymentMethod;
+use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::OrderId;
 use holdfast_printing::receipt::Receipt;
 use http::{StatusCode, Uri};
@@ -259,7 +260,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         show,
         payment,
         tickets: bought,
-        history,
+        mut history,
         receipts,
         email,
         payment_methods,
@@ -267,6 +268,9 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         pending_order_id,
         includes_tax,
     } = whole?.json()?;
+    if order.undone_names().is_some() && order.money_refunds().is_empty() {
+        history.retain(|change| change.event != EventType::OrderRefunded.name());
+    }
     let refresh_s = match order.status {
         OrderStatus::Created if order.expires_in_seconds > 0 => Some(order.expires_in_seconds + 1),
         OrderStatus::AwaitingPayment => Some(2),

@@ -7,7 +7,7 @@ use holdfast_intake::ParseError;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::plan::Front;
 use holdfast_intake::price::DecimalMark;
-use holdfast_intake::sales::Field;
+use holdfast_intake::sales::{Field, Status};
 use holdfast_intake::seats::Numbering;
 use holdfast_intake::text::printable;
 use holdfast_ledger::id::ShowId;
@@ -93,6 +93,42 @@ pub struct SalesArgs {
     /// Header of a column, such as barcode=Code; an empty header leaves the column out
     #[arg(long, value_name = "NAME=COL", value_parser = sales_column, requires = "sold")]
     pub column: Vec<(Field, String)>,
+    /// Number of valid tickets that the former system shows for this file; with another, nothing is imported
+    #[arg(long, value_name = "N", requires = "sold", conflicts_with = "undo")]
+    pub expected_tickets: Option<u32>,
+    /// Barcode of one valid ticket; its column is read as the barcodes, and without one nothing is imported
+    #[arg(long, value_name = "CODE", requires = "sold", conflicts_with = "undo")]
+    pub sample_barcode: Option<String>,
+    /// Meaning of a word in the column of states: paid, unpaid, waiting, cancelled or order
+    #[arg(long, value_name = "WORD=STATE", value_parser = state, requires = "sold")]
+    pub state: Vec<(String, Status)>,
+    /// Category that a word in the column of categories means
+    #[arg(long, value_name = "WORD=NAME", value_parser = pair, requires = "sold")]
+    pub map_category: Vec<(String, String)>,
+    /// Leave out the lines that have a word in a column, such as Product=Parking
+    #[arg(long, value_name = "COL=WORD", value_parser = pair, requires = "sold")]
+    pub leave_out: Vec<(String, String)>,
+    /// Leave out a line that is no ticket, such as a sum
+    #[arg(long, value_name = "N", requires = "sold")]
+    pub leave_out_line: Vec<u32>,
+    /// Sheet of the workbook to read
+    #[arg(long, value_name = "NAME", requires = "sold")]
+    pub sheet: Option<String>,
+    /// Line that names the columns, or 0 if none does; then #3 names the third column
+    #[arg(long, value_name = "N", requires = "sold")]
+    pub header_line: Option<u32>,
+}
+
+fn pair(typed: &str) -> Result<(String, String), &'static str> {
+    typed
+        .split_once('=')
+        .map(|(name, value)| (name.into(), value.into()))
+        .ok_or("expected two texts with = between them")
+}
+
+fn state(typed: &str) -> Result<(String, Status), &'static str> {
+    let known = typed.rsplit_once('=').and_then(|(word, name)| Some((word.to_string(), Status::of_name(name)?)));
+    known.ok_or("expected WORD=STATE, where STATE is paid, unpaid, waiting, cancelled or order")
 }
 
 fn sales_column(typed: &str) -> Result<(Field, String), String> {

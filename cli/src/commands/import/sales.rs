@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use holdfast_api::model::imports::{ImportProgress, ImportSums};
+use holdfast_api::model::imports::{ImportProgress, ImportProof, ImportSums};
 use holdfast_intake::file::Limits;
 use holdfast_intake::sales::Field;
 use holdfast_ledger::id::ShowId;
@@ -42,14 +42,42 @@ fn body(args: &ImportArgs, bytes: &[u8]) -> Result<Value, Failure> {
         "dateOrder": args.reading.date_order.map(|first| if matches!(first, First::Day) { "day" } else { "month" }),
         "decimalMark": args.reading.decimal_mark.map(|mark| if matches!(mark, Mark::Point) { "point" } else { "comma" }),
     });
-    // Nodes of 0.5.0 reject these fields.
-    if let Some(source) = &args.sales.source {
-        body["source"] = json!(source);
-    }
-    if args.sales.undo {
-        body["undo"] = json!(true);
+    let sales = &args.sales;
+    let mut leave_out: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    sales.leave_out.iter().for_each(|(column, word)| leave_out.entry(column).or_default().push(word));
+    let newer = [
+        ("source", json!(sales.source)),
+        ("undo", json!(sales.undo.then_some(true))),
+        ("expectedTickets", json!(sales.expected_tickets)),
+        ("sampleBarcode", json!(sales.sample_barcode)),
+        ("states", sales.state.iter().map(|(word, status)| (word.as_str(), status.name())).collect()),
+        ("categories", sales.map_category.iter().cloned().collect()),
+        ("leaveOut", json!(leave_out)),
+        ("leaveOutLines", json!(sales.leave_out_line)),
+        ("sheet", json!(sales.sheet)),
+        ("headerLine", json!(sales.header_line)),
+    ];
+    // Older nodes reject these fields.
+    for (name, value) in newer.into_iter().filter(|(_, value)| ![json!(null), json!({}), json!([])].contains(value)) {
+        body[name] = value;
     }
     Ok(body)
+}
+
+/// Prints the readings that give the expected number of tickets, each with its flags.
+fn print_proposals(proof: &ImportProof) {
+    for proposal in &proof.proposals {
+        let flag = |name: &str, key: &str, value: &str| {
+            format!("--{name} '{}'", format!("{key}={value}").replace('\'', "'\\''"))
+        };
+        let columns = proposal.columns.iter().map(|(field, header)| flag("column", field, header));
+        let states = proposal.states.iter().map(|(word, state)| flag("state", word, state));
+        let words = proposal.leave_out.iter().flat_map(|(column, words)| words.iter().map(move |word| (column, word)));
+        let words = words.map(|(column, word)| flag("leave-out", column, word));
+        let lines = proposal.leave_out_lines.iter().map(|line| format!("--leave-out-line {line}"));
+        let flags: Vec<String> = columns.chain(states).chain(words).chain(lines).collect();
+        note(&format!("This would give your number: {} If that is true, add {}", proposal.text, flags.join(" ")));
+    }
 }
 
 pub async fn import(
@@ -66,6 +94,7 @@ pub async fn import(
         if reply.status == 400 {
             let errors = reply.body["errors"].as_array().into_iter().flatten();
             errors.for_each(|error| note(error["message"].as_str().unwrap_or_default()));
+            print_proposals(&serde_json::from_value(reply.body["proof"].clone()).unwrap_or_default());
             return Err(Failure::failed("the list was rejected"));
         }
         let progress = serde_json::from_value::<ImportProgress>(reply.expect(200, &format!("--show {show}"))?);
@@ -73,6 +102,12 @@ pub async fn import(
     };
     let preview = send(true).await?;
     preview.notes.iter().for_each(|text| note(text));
+    if let Some(proof) = preview.proof.as_ref().filter(|proof| proof.errors().next().is_some()) {
+        print_proposals(proof);
+        return Err(Failure::failed(
+            "the list does not fit --expected-tickets or --sample-barcode, so nothing was imported",
+        ));
+    }
     for kept in &preview.kept {
         note(&format!("Stays, because it was {}: {}, {}", kept.reason.words(), kept.buyer(), kept.title));
     }

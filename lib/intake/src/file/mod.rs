@@ -53,7 +53,7 @@ pub fn read(bytes: &[u8], encoding: Option<&str>, limits: Limits) -> Result<Shee
 /// Returns the first sheet of a workbook that `prefers` accepts, if one can be read within the limits.
 pub(crate) fn preferred_sheet(bytes: &[u8], limits: Limits, prefers: workbook::Preference) -> Option<Sheet> {
     let sheet = is_workbook(bytes).then(|| workbook::read(bytes, Budget::new(limits), Some(prefers)))?;
-    sheet.ok().filter(|sheet| prefers(&sheet.rows))
+    sheet.ok().filter(|sheet| prefers(&sheet.name, &sheet.rows))
 }
 
 /// Checks for the magic bytes of a ZIP archive, which a workbook is.

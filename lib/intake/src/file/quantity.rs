@@ -18,7 +18,7 @@ pub(crate) struct SeatCells {
     pub seat: Option<String>,
     from: Option<String>,
     thru: Option<String>,
-    quantity: Option<String>,
+    pub quantity: Option<String>,
 }
 
 impl SeatCells {

@@ -6,6 +6,9 @@ use super::budget::Budget;
 #[derive(Debug, PartialEq, Eq)]
 pub struct Sheet {
     pub rows: Vec<Row>,
+    /// Its name in a workbook, and those of all visible sheets. A text file has none.
+    pub name: String,
+    pub names: Vec<String>,
     /// Decisions of the parser that the user should see.
     pub notes: Vec<String>,
     /// Columns that a workbook hides, counted from 0.
@@ -18,7 +21,8 @@ pub struct Sheet {
 
 impl Sheet {
     pub(super) fn new(rows: Vec<Row>, budget: Budget) -> Sheet {
-        Sheet { rows, notes: Vec::new(), hidden_columns: Vec::new(), is_split_by_commas: false, budget }
+        let (name, names) = Default::default();
+        Sheet { rows, name, names, notes: Vec::new(), hidden_columns: Vec::new(), is_split_by_commas: false, budget }
     }
 }
 

@@ -59,7 +59,7 @@ pub struct Header {
 impl Listing {
     /// Reads the rows below the header.
     pub fn of(sheet: Sheet, options: &Options) -> Result<Listing, ParseError> {
-        let Sheet { rows, mut notes, hidden_columns, is_split_by_commas, mut budget } = sheet;
+        let Sheet { rows, mut notes, hidden_columns, is_split_by_commas, mut budget, .. } = sheet;
         let empty = || ParseError { code: "empty", message: "The file has no lines".into() };
         let below = header::find(&rows, &options.columns, &hidden_columns).ok_or_else(empty)?;
         let first = &rows[header::first(&rows).ok_or_else(empty)?];

@@ -24,8 +24,8 @@ const DIGITS_MAX: usize = 15;
 /// Memory for a parsed number format, in bytes, at most.
 const FORMAT_BYTES: usize = 2_048;
 
-/// Returns whether a sheet with these rows is the one to read.
-pub(crate) type Preference<'a> = &'a dyn Fn(&[Row]) -> bool;
+/// Returns whether a sheet with this name and these rows is the one to read.
+pub(crate) type Preference<'a> = &'a dyn Fn(&str, &[Row]) -> bool;
 
 pub(super) fn read(bytes: &[u8], mut budget: Budget, prefers: Option<Preference>) -> Result<Sheet, ParseError> {
     let mut archive = Archive::open(bytes)?;
@@ -45,7 +45,7 @@ pub(super) fn read(bytes: &[u8], mut budget: Budget, prefers: Option<Preference>
         }
         let rows = rows(&mut workbook, name, &mut budget)?;
         let has_prices = header::has_prices(&rows);
-        let is_wanted = prefers.map_or(has_prices, |prefers| prefers(&rows));
+        let is_wanted = prefers.map_or(has_prices, |prefers| prefers(&sheet_name(name), &rows));
         let rank = (is_wanted, has_prices, header::has_seats(&rows));
         if rows.is_empty() {
             empty.push(at);
@@ -57,7 +57,8 @@ pub(super) fn read(bytes: &[u8], mut budget: Budget, prefers: Option<Preference>
         }
     }
     let Some((at, rows)) = chosen else { return Ok(Sheet::new(Vec::new(), budget)) };
-    let mut sheet = Sheet::new(rows, budget);
+    let listed = names.iter().take(SHEETS_MAX).map(|name| sheet_name(name)).collect();
+    let mut sheet = Sheet { name: sheet_name(&names[at]), names: listed, ..Sheet::new(rows, budget) };
     let others = names.iter().enumerate().filter(|(other, _)| *other != at && !empty.contains(other));
     let others: Vec<String> = others.take(SHEETS_MAX).map(|(_, name)| sheet_name(name)).collect();
     if !others.is_empty() {

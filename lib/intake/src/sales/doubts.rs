@@ -1,4 +1,5 @@
-//! Points out columns whose values look like a number of tickets, a status or a date of the event, and that are not read as one.
+//! Points out columns whose values look like a number of tickets, a status, a date of the event, barcodes or addresses,
+//! and that are not read as such.
 //!
 //! No list of headers is complete, so the values decide, in any language.
 
@@ -6,9 +7,10 @@ use std::collections::HashSet;
 
 use super::dates::names_day;
 use super::fields::Field;
-use super::header::{Header, is_date};
+use super::header::{BARCODE_CHARS, Header, is_date};
 use super::sale::Run;
 use super::status;
+use crate::email;
 use crate::file::columns::{Column, key};
 use crate::file::{Row, cells};
 use crate::text::{clipped, tidy};
@@ -25,6 +27,8 @@ const VALUE_CHARS_MAX: usize = 40;
 const DAYS_MAX: usize = 40;
 /// The most columns that are pointed out for one reason.
 const COLUMNS_MAX: usize = 8;
+/// The number of lines that show whether a column has codes or addresses.
+const TRIED_LINES: usize = 200;
 
 /// A line that gives tickets, with their number.
 pub(super) type ValidLine<'a> = (&'a Row, usize);
@@ -36,7 +40,8 @@ struct Values<'a> {
     lines: &'a [ValidLine<'a>],
 }
 
-pub(super) fn warnings(header: &Header, lines: &[ValidLine], run: &Run) -> Vec<String> {
+/// With `is_proven`, the list has the number of tickets that the user expects, which settles the vaguer doubts.
+pub(super) fn warnings(header: &Header, lines: &[ValidLine], run: &Run, is_proven: bool) -> Vec<String> {
     let columns = || header.0.iter().enumerate().map(|(at, (name, field))| (Values { name, at, lines }, *field));
     // “Nombre”, “Amount” and “Item” have two meanings.
     let can_count = |(column, field): &(Values, Option<Field>)| match field {
@@ -48,8 +53,25 @@ pub(super) fn warnings(header: &Header, lines: &[ValidLine], run: &Run) -> Vec<S
     let mut warnings: Vec<String> = quantities.take(COLUMNS_MAX).collect();
     let lacks = |field| header.at(field).is_none();
     let unread = || columns().filter(|(_, field)| field.is_none()).map(|(column, _)| column);
-    if lacks(Field::Shared(Column::Quantity)) && lacks(Field::Barcode) {
+    let lacks_all = |family| header.fields().all(|(field, _)| field.family() != family);
+    if lacks_all(Field::Shared(Column::Quantity)) && lacks_all(Field::Barcode) && !is_proven {
         warnings.extend(unread().filter_map(|column| column.as_companions()).take(COLUMNS_MAX));
+    }
+    let of_tickets = [Column::Category, Column::Seat, Column::SeatFrom, Column::Quantity].map(Field::Shared);
+    if of_tickets.into_iter().all(lacks_all) && lacks(Field::Shared(Column::Price)) && !is_proven {
+        warnings.extend(columns().find_map(|(column, field)| column.as_totals(field)));
+    }
+    let titles = |fits: fn(&Values) -> bool| {
+        let titles: Vec<String> = unread().filter(fits).take(COLUMNS_MAX).map(|column| column.title()).collect();
+        (!titles.is_empty()).then(|| titles.join(", "))
+    };
+    if let Some(titles) = lacks_all(Field::Barcode).then(|| titles(|it| it.has_codes())).flatten() {
+        warnings.push(format!(
+            "No column is read as the barcode, so no printed ticket admits. Each line has another code under {titles}"
+        ));
+    }
+    if let Some(titles) = lacks_all(Field::Email).then(|| titles(|it| it.has_addresses())).flatten() {
+        warnings.push(format!("No column is read as the email address, although there are addresses under {titles}"));
     }
     if lacks(Field::Shared(Column::StartsAt)) {
         let has_days = |column: &Values| column.filled().next().is_some_and(|(_, text)| is_date(text));
@@ -60,7 +82,7 @@ pub(super) fn warnings(header: &Header, lines: &[ValidLine], run: &Run) -> Vec<S
     for column in unread() {
         match column.as_status() {
             Some(warning) => states.push(warning),
-            None if has_status => {}
+            None if has_status || is_proven => {}
             None => possible.extend(column.few_values()),
         }
     }
@@ -73,14 +95,16 @@ pub(super) fn warnings(header: &Header, lines: &[ValidLine], run: &Run) -> Vec<S
     warnings
 }
 
-fn quoted(text: &str) -> String {
+pub(super) fn quoted(text: &str) -> String {
     format!("“{}”", tidy(&clipped(text, VALUE_CHARS_MAX)))
 }
 
 /// Returns the number in `4`, or the sum in `2 x Adult, 1 x Child` and `Adult (x3)`.
-fn quantity(text: &str) -> Option<usize> {
+pub(super) fn quantity(text: &str) -> Option<usize> {
     let number = |word: &str| word.parse::<u16>().ok().map(usize::from);
-    if let Some(count) = number(text.strip_suffix(".0").unwrap_or(text)) {
+    if let Some(count) =
+        number([".0", ".00", ",0", ",00"].iter().find_map(|zeros| text.strip_suffix(zeros)).unwrap_or(text))
+    {
         return Some(count);
     }
     let text = text.to_lowercase().replace('×', " x ");
@@ -128,6 +152,39 @@ impl Values<'_> {
         ))
     }
 
+    /// Returns whether each line has another value that can be a barcode.
+    fn has_codes(&self) -> bool {
+        let is_code = |text: &str| {
+            let is_amount = text.contains(['.', ',']) && !text.contains(char::is_alphabetic);
+            let is_word = !text.contains(char::is_numeric) && text.chars().skip(1).all(char::is_lowercase);
+            let is_plain = text.is_ascii() && !text.contains([' ', '@']) && !text.starts_with('+');
+            BARCODE_CHARS.contains(&text.len()) && is_plain && !is_amount && !is_word
+        };
+        let mut seen = HashSet::new();
+        let is_day = |text: &str| text.len() <= VALUE_CHARS_MAX && status::has_day(text) && is_date(text);
+        self.all().next().is_some_and(|(_, first)| !is_day(first))
+            && self.all().take(TRIED_LINES).all(|(_, text)| is_code(text) && seen.insert(text))
+    }
+
+    fn has_addresses(&self) -> bool {
+        let tried = || self.filled().take(TRIED_LINES);
+        2 * tried().filter(|(_, text)| text.contains('@') && email::read(text).is_ok()).count() > tried().count()
+    }
+
+    /// Returns a warning if the values are totals that differ, as in a list of orders that does not count their tickets.
+    fn as_totals(&self, field: Option<Field>) -> Option<String> {
+        let is_total = field
+            .map_or_else(|| key(self.name).contains("total"), |it| [Field::Total, Field::OrderTotal].contains(&it));
+        let mut totals = self.filled().filter(|(_, text)| is_total && text.contains(|it| matches!(it, '1'..='9')));
+        let (_, first) = totals.next()?;
+        let (_, other) = totals.find(|(_, text)| *text != first)?;
+        let (title, first, other) = (self.title(), quoted(first), quoted(other));
+        Some(format!(
+            "The column {title} has {first} and {other}, but each line gives one ticket. If the lines are whole orders, \
+             export the list of tickets instead"
+        ))
+    }
+
     /// Returns a warning if some lines have 1, and the others 0 or nothing, as for people who bring somebody.
     fn as_companions(&self) -> Option<String> {
         let ((row, _), _) = self.all().find(|(_, text)| *text == "1")?;
@@ -165,8 +222,9 @@ impl Values<'_> {
             let is_zero = text.contains('0') && !text.contains(|it: char| it.is_ascii_digit() && it != '0');
             if status::read(text, self.name).map_or(is_of_states && !is_zero, |status| !status.has_ticket()) {
                 let (title, line, text) = (self.title(), row.line, quoted(text));
+                let all = self.listed().map(|words| format!(". Its values are {words}")).unwrap_or_default();
                 return Some(format!(
-                    "The column {title} looks like a status, and is not read. Line {line} has {text} there, and counts as valid"
+                    "The column {title} looks like a status, and is not read. Line {line} has {text} there, and counts as valid{all}"
                 ));
             }
             harmless.push(text);
@@ -176,6 +234,14 @@ impl Values<'_> {
             }
         }
         None
+    }
+
+    /// Returns all different values, if they are several and few.
+    fn listed(&self) -> Option<String> {
+        let mut seen = HashSet::new();
+        let values = self.filled().filter(|(_, text)| seen.insert(*text)).map(|(_, text)| quoted(text));
+        let values: Vec<String> = values.take(2 * STATES_MAX + 1).collect();
+        (2..=2 * STATES_MAX).contains(&values.len()).then(|| values.join(", "))
     }
 
     /// Returns the number of different values and the column in words, if it divides the lines into a few groups, or

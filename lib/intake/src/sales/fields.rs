@@ -7,6 +7,10 @@ use crate::file::columns::{Column, key};
 pub enum Field {
     Order,
     Barcode,
+    /// Lists the barcodes of all tickets of its line.
+    Barcodes,
+    /// A number of tickets besides the quantity, such as companions or children.
+    MoreTickets,
     Name,
     FirstName,
     LastName,
@@ -34,8 +38,8 @@ pub enum Field {
 /// Each field with its name, and the headers by which it is recognised, the most telling first, written as [`key`]
 /// returns them. A shared column is also recognised by its usual names.
 ///
-/// The keys of imported tickets depend on these headers, so they never change. New ones belong to [`ADDED`].
-const FIELDS: [(Field, &str, &str); 28] = [
+/// The keys of imported tickets depend on these headers, so they never change. Users name other columns.
+const FIELDS: [(Field, &str, &str); 30] = [
     (
         Field::Order,
         "order",
@@ -113,6 +117,8 @@ const FIELDS: [(Field, &str, &str); 28] = [
     (Field::BuyerFirstName, "buyer_first_name", ""),
     (Field::BuyerLastName, "buyer_last_name", ""),
     (Field::BuyerEmail, "buyer_email", ""),
+    (Field::Barcodes, "barcodes", ""),
+    (Field::MoreTickets, "more_tickets", ""),
 ];
 
 /// The headers that release 0.5.0 did not know. Such a column is only read if all its values fit. A header that is
@@ -184,9 +190,10 @@ pub(super) struct Meaning {
 }
 
 /// A list needs one of these, by which a ticket is found.
-pub(super) const IDENTIFYING: [Field; 10] = [
+pub(super) const IDENTIFYING: [Field; 11] = [
     Field::Order,
     Field::Barcode,
+    Field::Barcodes,
     Field::Name,
     Field::FirstName,
     Field::LastName,
@@ -216,6 +223,8 @@ impl Field {
         match self {
             Field::Order => "Order number",
             Field::Barcode => "Barcode",
+            Field::Barcodes => "Several barcodes in one cell",
+            Field::MoreTickets => "Number of further tickets",
             Field::Name => "Name",
             Field::FirstName => "First name",
             Field::LastName => "Last name",
@@ -237,11 +246,13 @@ impl Field {
     }
 
     /// Returns the field that stands for all that give the same detail, such as the parts of a name.
-    pub(super) fn family(self) -> Field {
+    pub fn family(self) -> Field {
         match self {
             Field::FirstName | Field::LastName => Field::Name,
             Field::BuyerName | Field::BuyerFirstName | Field::BuyerLastName => Field::Name,
             Field::BuyerEmail => Field::Email,
+            Field::Barcodes => Field::Barcode,
+            Field::MoreTickets => Field::Shared(Column::Quantity),
             Field::Cancelled => Field::Status,
             Field::Total | Field::OrderTotal => Field::Shared(Column::Price),
             Field::Shared(Column::Section | Column::Row) => Field::Shared(Column::Seat),

@@ -29,16 +29,17 @@ impl Header {
     pub fn find<'r>(
         rows: &'r [Row],
         chosen: &[(Field, String)],
+        line: Option<u64>,
         edition: Edition,
     ) -> Result<(Header, &'r [Row]), ParseError> {
-        let (header, below) = Header::likeliest(rows, chosen, edition)?;
+        let (header, below) = Header::likeliest(rows, chosen, line, edition)?;
         if let Some((_, name)) = chosen.iter().find(|(field, name)| !name.is_empty() && header.at(*field).is_none()) {
-            return Err(ParseError::invalid(format!("There is no column “{}”", clipped(name, HEADER_CHARS_MAX))));
+            return Err(Header::no_column(name));
         }
         if IDENTIFYING.iter().all(|field| header.at(*field).is_none()) {
-            let names: Vec<&str> = header.0.iter().map(|(name, _)| name.as_str()).take(NAMED_MAX).collect();
+            let names: Vec<String> = (0..header.0.len()).map(|at| header.reference(at)).take(NAMED_MAX).collect();
             let message = format!(
-                "There is no column “order”, “barcode”, “name” or “seat”. Say which of these is one: “{}”",
+                "No column is read as “order”, “barcode”, “name” or “seat”. Say which of these is one: “{}”",
                 names.join("”, “")
             );
             return Err(ParseError { code: "no_column", message });
@@ -46,26 +47,37 @@ impl Header {
         Ok((header, below))
     }
 
-    /// Returns the line with most known names, or else the first with several cells, and the rows below it.
+    pub fn no_column(name: &str) -> ParseError {
+        ParseError::invalid(format!("There is no column “{}”", clipped(name, HEADER_CHARS_MAX)))
+    }
+
+    /// Returns the chosen `line`, or the one with most known names, or else the first with several cells, and the rows
+    /// below it. Line 0 gives columns without names.
     pub fn likeliest<'r>(
         rows: &'r [Row],
         chosen: &[(Field, String)],
+        line: Option<u64>,
         edition: Edition,
     ) -> Result<(Header, &'r [Row]), ParseError> {
-        let of = |at: usize| (Header::of(&rows[at], &rows[at + 1..], chosen, edition), &rows[at + 1..]);
+        let of = |at: usize| (Header::of(names(&rows[at]), &rows[at + 1..], chosen, edition), &rows[at + 1..]);
         let first = header::first(rows).ok_or(ParseError { code: "empty", message: "The file has no lines".into() })?;
+        if line == Some(0) {
+            let width = rows.iter().take(HEADER_ROWS).map(|row| row.cells.len()).max().unwrap_or_default();
+            return Ok((Header::of(vec![String::new(); width], rows, chosen, edition), rows));
+        }
+        if let Some(line) = line {
+            let empty = || ParseError::invalid(format!("Line {line} is empty, so it cannot name the columns"));
+            return rows.iter().position(|row| row.line == line).map(of).ok_or_else(empty);
+        }
         let headers = (0..rows.len().min(HEADER_ROWS)).map(of).filter(|(header, _)| header.fields().next().is_some());
         Ok(headers.rev().max_by_key(|(header, _)| header.fields().count()).unwrap_or_else(|| of(first)))
     }
 
-    fn of(row: &Row, below: &[Row], chosen: &[(Field, String)], edition: Edition) -> Header {
-        let width = row.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
-        let names = row.cells[..width].iter().map(|cell| tidy(&clipped(cell.text(), HEADER_CHARS_MAX)));
-        let mut header = Header(names.map(|name| (name, None)).collect());
+    fn of(names: Vec<String>, below: &[Row], chosen: &[(Field, String)], edition: Edition) -> Header {
+        let mut header = Header(names.into_iter().map(|name| (name, None)).collect());
         for (field, wanted) in chosen.iter().filter(|(_, wanted)| !wanted.is_empty()) {
-            let is_wanted = |name: &String| name.to_lowercase() == tidy(wanted).to_lowercase();
-            if let Some(column) = header.0.iter_mut().find(|(name, _)| is_wanted(name)) {
-                column.1 = Some(*field);
+            if let Some(at) = header.position(wanted) {
+                header.0[at].1 = Some(*field);
             }
         }
         for (at, Meaning { field, is_added, .. }) in header.candidates(below, edition) {
@@ -118,6 +130,33 @@ impl Header {
         self.0.iter().position(|(_, field)| *field == Some(wanted))
     }
 
+    /// Returns the first column with a header, or the one that `#3` names by its number.
+    pub fn position(&self, reference: &str) -> Option<usize> {
+        let wanted = tidy(reference).to_lowercase();
+        let numbered =
+            || wanted.strip_prefix('#')?.parse::<usize>().ok()?.checked_sub(1).filter(|at| *at < self.0.len());
+        self.0.iter().position(|(name, _)| name.to_lowercase() == wanted).or_else(numbered)
+    }
+
+    /// Returns the text for which [`Header::position`] finds a column.
+    pub fn reference(&self, at: usize) -> String {
+        let name = &self.0[at].0;
+        if !name.is_empty() && self.position(name) == Some(at) { name.clone() } else { format!("#{}", at + 1) }
+    }
+
+    /// Returns whether a ticket that was imported by the `earlier` header is recognised by this one.
+    pub fn has_keys_of(&self, earlier: &Header) -> bool {
+        let is_of_key = |field: &Field| match field.family() {
+            Field::Status | Field::Shared(Column::Quantity | Column::Price | Column::Currency | Column::EventName) => {
+                false
+            }
+            // A ticket is also looked for without its barcode.
+            Field::Barcode => earlier.at(Field::Barcode).is_some(),
+            _ => true,
+        };
+        Field::all().filter(is_of_key).all(|field| self.at(field) == earlier.at(field))
+    }
+
     /// Returns the header of a field's column, or an empty one if it has none.
     pub fn name(&self, field: Field) -> &str {
         self.at(field).map_or("", |at| &self.0[at].0)
@@ -132,6 +171,12 @@ impl Header {
         };
         self.0.iter().map(|(name, field)| (name.clone(), column(*field))).collect()
     }
+}
+
+/// Returns the cells of a row, up to the last that is filled.
+fn names(row: &Row) -> Vec<String> {
+    let width = row.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
+    row.cells[..width].iter().map(|cell| tidy(&clipped(cell.text(), HEADER_CHARS_MAX))).collect()
 }
 
 /// Returns the values of a column, without repetitions of its header.

@@ -73,8 +73,7 @@ impl House {
         }
         let is_mixed = products.len() > 1 && products.iter().any(|(_, sale)| self.named_category(sale).is_none());
         let names = quoted(products.iter().map(|(name, _)| *name));
-        is_mixed
-            .then(|| format!("{names} all count as tickets of “{}”. Remove the lines of what is no ticket", only.name))
+        is_mixed.then(|| format!("{names} all count as tickets of “{}”. Leave out what is no ticket", only.name))
     }
 
     /// Returns the seats with a row and a label in all sections. Without a row, the label may have both: `C12`.
@@ -136,7 +135,7 @@ impl House {
             (Some(category), _) | (None, [category]) => return Ok(category.id),
             (_, []) => "This date has no tickets yet. Add its categories or its seating plan first".to_string(),
             _ => match sale.category.as_ref().or(sale.section.as_ref()) {
-                Some(name) => format!("The event has no category “{name}”. It has {}", choices()),
+                Some(name) => format!("The event has no category “{name}”. Say which of these it is: {}", choices()),
                 None => format!("The line names neither a seat nor a category. The event has {}", choices()),
             },
         };

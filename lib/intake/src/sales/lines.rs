@@ -6,11 +6,12 @@ use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{BUYER_NAME_CHARS_MAX, EXTERNAL_ID_CHARS_MAX};
 
 use super::dates::{self, Found, Written};
-use super::doubts;
 use super::fields::Field;
 use super::header::{BARCODE_CHARS, Header};
 use super::sale::{Options, Run, Sale, SalesList};
-use super::status::{self, Status};
+use super::selection::{self, Line, Words};
+use super::status::Status;
+use super::{barcodes, doubts, notes, proposals};
 use crate::file::columns::Column;
 use crate::file::header::Named;
 use crate::file::quantity::SeatCells;
@@ -34,40 +35,52 @@ pub(super) fn read(
 ) -> Result<SalesList, ParseError> {
     let mut budget = sheet.budget.clone();
     budget.check_lines(below.len())?;
-    let mut list = SalesList { notes: sheet.notes.clone(), unread: unread_note(header), ..SalesList::default() };
-    list.columns = header.fields().map(|(field, name)| (field, name.to_string())).collect();
+    let mut list = SalesList { notes: sheet.notes.clone(), unread: notes::unread(header), ..SalesList::default() };
+    let title =
+        |field, name: &str| header.at(field).filter(|_| name.is_empty()).map_or(name.into(), |at| header.reference(at));
+    list.columns = header.fields().map(|(field, name)| (field, title(field, name))).collect();
     let mut reader = Reader::new(header, below, run, options)?;
     let is_line = |(at, row): &(usize, &Row)| {
-        !reader.is_heading(row, &below[at + 1..]) && !reader.is_decoration(row, &mut list.notes)
+        !options.left_out_lines.contains(&row.line)
+            && !reader.is_heading(row, &below[at + 1..])
+            && !reader.is_decoration(row, &mut list.notes)
     };
-    let lines: Vec<&Row> = below.iter().enumerate().filter(is_line).map(|(_, row)| row).collect();
-    if lines.is_empty() {
+    let rows: Vec<&Row> = below.iter().enumerate().filter(is_line).map(|(_, row)| row).collect();
+    if rows.is_empty() {
         return Err(ParseError {
             code: "empty",
             message: "The file has no lines below the names of its columns".into(),
         });
     }
-    let mut repeats_quantity = reader.repeats_quantity(&lines);
-    if repeats_quantity && lines.iter().all(|row| reader.cell(row, Field::Barcode).is_some()) {
+    let mut repeats_quantity = reader.repeats_quantity(&rows);
+    if repeats_quantity && rows.iter().all(|row| reader.cell(row, Field::Barcode).is_some()) {
         reader.columns.iter_mut().for_each(|(_, column)| *column = column.filter(|it| *it != Column::Quantity));
         list.notes.push(format!("“{}” counts the whole order, so each line is one ticket", header.name(QUANTITY)));
         repeats_quantity = false;
     }
-    let written = lines.iter().filter(|row| reader.status(row).ok().is_none_or(Status::has_ticket));
-    let (mut found, order) = dates::find(written.filter_map(|row| reader.written(row)), &run.dates, options.order)?;
+    let mut lines = selection::select(header, &rows, options)?;
+    // Tickets without a barcode are numbered, and what is left out must not take the number of a cancelled one.
+    lines.sort_by_key(|line| line.is_left_out);
+    let written = lines.iter().filter(|line| line.may_count()).filter_map(|line| reader.written(line.row));
+    let (mut found, order) = dates::find(written, &run.dates, options.order)?;
     // A cancelled line may be for a date that no longer exists, which says nothing about the others.
-    let others = lines.iter().filter_map(|row| reader.written(row)).filter(|text| !found.contains_key(text));
+    let others = rows.iter().filter_map(|row| reader.written(row)).filter(|text| !found.contains_key(text));
     let (others, _) = dates::find(others, &run.dates, order)?;
     found.extend(others);
-    let mut valid = Vec::new();
-    for row in &lines {
-        match reader.sales(row, &found) {
+    let (mut valid, mut counted) = (Vec::new(), Vec::new());
+    for line in &lines {
+        let (row, sales) = (line.row, reader.sales(line, &found));
+        if line.may_count() && !reader.is_add_on(row) {
+            counted.push((line, sales.as_ref().map_or_else(|_| reader.quantity(row).unwrap_or(1), Vec::len)));
+        }
+        match sales {
             Ok(sales) => {
                 let bytes: usize = row.cells.iter().map(|cell| cell.text().len().min(SALE_BYTES)).sum();
                 budget.charge_seats(row.line, sales.len(), SALE_BYTES + bytes)?;
-                valid.extend(sales.first().is_some_and(Sale::is_valid).then_some((*row, sales.len())));
+                valid.extend(sales.first().is_some_and(Sale::is_valid).then_some((row, sales.len())));
                 list.sales.extend(sales);
             }
+            Err(_) if line.is_left_out => {}
             Err(fault) => list.faults.push(fault.on(row.line)),
         }
     }
@@ -75,17 +88,23 @@ pub(super) fn read(
         share_order_totals(&mut list.sales);
     }
     reader.check_event(&lines, &mut list);
-    list.warnings = doubts::warnings(header, &valid, run);
+    let is_proven = options.expected_tickets == Some(counted.iter().map(|(_, tickets)| tickets).sum());
+    if let Some(expected) = options.expected_tickets.filter(|_| !is_proven || lines.iter().any(|it| it.status.is_err()))
+    {
+        list.explanations = proposals::explain(header, &counted, options, expected);
+    }
+    list.sample = options.sample_barcode.as_ref().map(|sample| barcodes::check(header, below, &list.sales, sample));
+    list.warnings = doubts::warnings(header, &valid, run, is_proven);
     list.warnings.extend(repeats_quantity.then(|| format!("Each line of an order has the order’s number of lines in “{}”. If each line is one ticket, leave that column out", header.name(QUANTITY))));
+    list.warnings.extend(lines.iter().find(|line| line.is_of_cancelled_order).map(|line| {
+        format!(
+            "Line {} has no status and counts as valid, although its order is cancelled on another line",
+            line.row.line
+        )
+    }));
     list.notes.extend(reader.notes(&lines, &list.sales));
     list.notes.extend(list.unread.clone());
     Ok(list)
-}
-
-fn unread_note(header: &Header) -> Option<String> {
-    let unread = header.0.iter().filter(|(name, field)| field.is_none() && !name.is_empty());
-    let names: Vec<&str> = unread.map(|(name, _)| name.as_str()).collect();
-    (!names.is_empty()).then(|| format!("Columns that are not read: “{}”", names.join("”, “")))
 }
 
 /// Returns the part of a total that the ticket at `at` of `count` has. The parts add up to the total.
@@ -120,6 +139,7 @@ struct Reader<'a> {
     prices: Expected,
     /// Text in the column of dates that shows that a spreadsheet has swapped day and month in others.
     kept_date: Option<String>,
+    categories: Words<String>,
     run: &'a Run,
 }
 
@@ -130,7 +150,8 @@ impl<'a> Reader<'a> {
         let columns = header.named(priced_by);
         let prices = cells::expected_prices(&columns, rows, run.currency, options.mark)?;
         let kept_date = header.at(STARTS_AT).and_then(|at| swapped::kept_text(rows, at));
-        Ok(Reader { header, columns, priced_by, prices, kept_date, run })
+        let categories = Words::new(options.categories.iter().map(|(word, name)| (word, name.clone())));
+        Ok(Reader { header, columns, priced_by, prices, kept_date, categories, run })
     }
 
     fn cell<'r>(&self, row: &'r Row, field: Field) -> Option<&'r Cell> {
@@ -143,19 +164,11 @@ impl<'a> Reader<'a> {
         read.map_err(|error| fault(field, "unreadable", error))
     }
 
-    /// Returns a number of an order or a barcode, with the leading zeros that a workbook displays.
+    /// Returns a number of an order or a barcode.
     fn exact(&self, row: &Row, field: Field) -> Result<Option<String>, Fault> {
         let Some(cell) = self.cell(row, field) else { return Ok(None) };
-        let checked = cells::text(cell, Column::ExternalId).map_err(|error| fault(field, "changed", error))?;
-        let text = match cell {
-            Cell::Formatted(it) if it.is_exact && it.unit.is_empty() => it.displayed.clone().or(checked),
-            _ => checked,
-        };
-        let text = text.map(|text| cells::number(cells::unguarded(&text)).trim().to_string());
-        let is_digits = |text: &&str| text.bytes().all(|byte| byte.is_ascii_digit());
-        // Exporters write whole numbers so.
-        let whole = |text: &String| text.strip_suffix(".0").filter(is_digits).unwrap_or(text).to_string();
-        match text.as_ref().map(whole).filter(|text| !text.is_empty()) {
+        cells::text(cell, Column::ExternalId).map_err(|error| fault(field, "changed", error))?;
+        match Some(barcodes::code(cell).to_string()).filter(|text| !text.is_empty()) {
             Some(text) if printable(&text) != text || tidy(&text).is_empty() => {
                 Err(fault(field, "hidden", format!("“{}” has hidden characters", clipped(&printable(&text), 40))))
             }
@@ -187,17 +200,6 @@ impl<'a> Reader<'a> {
         let next = below.iter().find(|row| row.cells.iter().any(|cell| !cell.is_empty()));
         let says_none = only.text().trim().eq_ignore_ascii_case("none");
         self.header.0.len() > 1 && (says_none || next.is_some_and(|row| self.is_header(row)))
-    }
-
-    fn status(&self, row: &Row) -> Result<Status, Fault> {
-        let read = |field: Field, read: &dyn Fn(&str) -> Result<Status, ParseError>| {
-            let Some(cell) = self.cell(row, field) else { return Ok(Status::Valid) };
-            let text = tidy(&clipped(cells::unguarded(cell.text()), SALE_BYTES));
-            read(&text).map_err(|error| fault(field, "status", error))
-        };
-        let status = read(Field::Status, &|text| status::read(text, self.header.name(Field::Status)))?;
-        let cancelled = read(Field::Cancelled, &status::read_cancelled)?;
-        Ok(if cancelled == Status::Cancelled { cancelled } else { status })
     }
 
     fn written<'r>(&self, row: &'r Row) -> Option<Written<'r>> {
@@ -237,11 +239,33 @@ impl<'a> Reader<'a> {
         Ok(clipped(&name, BUYER_NAME_CHARS_MAX - 1))
     }
 
-    /// Returns the seat of each ticket of a line. `GA` without a row names none.
-    fn seats(&self, row: &Row, has_row: bool) -> Result<Vec<Option<String>>, Fault> {
+    /// Returns the line's number of tickets, if it has one that can be read.
+    fn quantity(&self, row: &Row) -> Option<usize> {
+        let count = |cell: &Cell| doubts::quantity(&cells::place(cells::unguarded(cell.text())));
+        let own = cells::of(row, &self.columns, Column::Quantity).map(count);
+        if self.header.at(Field::MoreTickets).is_none() {
+            return own?;
+        }
+        let own = own.unwrap_or(Some(usize::from(self.header.at(QUANTITY).is_none())));
+        Some(own? + self.cell(row, Field::MoreTickets).map_or(Some(0), count)?)
+    }
+
+    /// Returns the seat of each ticket of a line, which lists this many barcodes. `GA` without a row names none.
+    fn seats(&self, row: &Row, has_row: bool, barcodes: usize) -> Result<Vec<Option<String>>, Fault> {
         let mut cells = SeatCells::of(row, &self.columns)?;
         cells.seat = cells.seat.filter(|seat| has_row || seat.contains(char::is_numeric));
+        match (self.quantity(row), self.cell(row, Field::MoreTickets)) {
+            (Some(count), _) => cells.quantity = Some(count.to_string()),
+            (None, Some(more)) if cells.quantity().is_ok() => {
+                return Err(fault(Field::MoreTickets, "more", format!("“{}” is no number", clipped(more.text(), 20))));
+            }
+            (None, _) => cells.quantity = cells.quantity.or((barcodes > 0).then(|| barcodes.to_string())),
+        }
         cells.tickets()
+    }
+
+    fn is_add_on(&self, row: &Row) -> bool {
+        self.cell(row, Field::AddOn).is_some_and(|cell| yes_no::read(cell.text()) != Ok(false))
     }
 
     fn price_minor(&self, row: &Row) -> Result<u64, Fault> {
@@ -269,18 +293,19 @@ impl<'a> Reader<'a> {
 
     /// Returns whether the quantity is 0, as for a donation.
     fn is_for_nobody(&self, row: &Row) -> bool {
-        self.cell(row, QUANTITY).is_some_and(|cell| cells::place(cell.text()) == "0")
+        self.quantity(row) == Some(0)
     }
 
     /// Returns the tickets of a line. A cancelled line that names no ticket of this production has none.
-    fn sales(&self, row: &Row, found: &Found) -> Result<Vec<Sale>, Fault> {
+    fn sales(&self, line: &Line, found: &Found) -> Result<Vec<Sale>, Fault> {
+        let row = line.row;
         cells::check_fields(row, self.columns.len())?;
         let filled: Vec<_> = self.header.0.iter().enumerate().filter(|(at, _)| !row.cell(*at).is_empty()).collect();
         if self.header.fields().count() > 2 && matches!(filled[..], [(_, (_, field))] if *field != Some(Field::Name)) {
-            let message = "The line has only one value. If it is a note or a heading, remove it".to_string();
+            let message = "The line has only one value. If it is a note or a heading, leave it out".to_string();
             return Err(Fault { column: None, code: "note", message });
         }
-        let status = self.status(row)?;
+        let status = line.status.clone().map_err(|(field, error)| fault(field, "status", error))?;
         if self.is_for_nobody(row) {
             return Ok(Vec::new());
         }
@@ -293,21 +318,27 @@ impl<'a> Reader<'a> {
             (Some(level), Some(section)) => Some(crate::plan::section_in(&level, &section)),
             (level, section) => section.or(level),
         };
+        let category = text(Column::Category)?;
         let mut sale = Sale {
             line: row.line,
             date,
             order: self.exact(row, Field::Order)?.map(|order| tidy(&order)),
             barcode: self.exact(row, Field::Barcode)?,
             name: self.name(row)?,
-            category: text(Column::Category)?,
+            category: self.categories.get(category.as_deref().unwrap_or_default()).cloned().or(category),
             section,
             row: text(Column::Row)?,
             is_cancelled: status == Status::Cancelled,
             is_left_out: status == Status::Waiting,
-            is_add_on: self.cell(row, Field::AddOn).is_some_and(|cell| yes_no::read(cell.text()) != Ok(false)),
+            is_add_on: self.is_add_on(row),
             ..Sale::default()
         };
-        let address = self.words(row, Field::Email)?.or(self.words(row, Field::BuyerEmail)?);
+        let address_in = |row| Ok::<_, Fault>(self.words(row, Field::Email)?.or(self.words(row, Field::BuyerEmail)?));
+        let mut address = address_in(row)?;
+        if let Some(first) = line.continues {
+            address = address.or(address_in(first)?);
+            sale.name = if sale.name.is_empty() { self.name(first)? } else { sale.name };
+        }
         let address = address.map(|address| email::read(&address)).transpose();
         if !status.has_ticket() {
             sale.email = address.unwrap_or_default();
@@ -315,18 +346,22 @@ impl<'a> Reader<'a> {
             sale.email = address.map_err(|error| fault(Field::Email, "email", error))?;
             sale.price_minor = self.price_minor(row)?;
         }
-        let seats = self.seats(row, sale.row.is_some())?;
-        check_numbers(&sale, seats.len())?;
+        let listed = self.cell(row, Field::Barcodes).map(|cell| barcodes::listed(barcodes::code(cell)));
+        let listed: Vec<&str> = listed.into_iter().flatten().collect();
+        let seats = self.seats(row, sale.row.is_some(), listed.len())?;
+        check_numbers(&sale, &listed, seats.len())?;
         let (count, is_total) = (seats.len(), self.priced_by == Some(Field::Total));
         let price_minor = |at| if is_total { share(sale.price_minor, count, at) } else { sale.price_minor };
-        let ticket = |(at, seat)| Sale { seat, price_minor: price_minor(at), ..sale.clone() };
+        let barcode = |at: usize| listed.get(at).map(|text| text.to_string()).or_else(|| sale.barcode.clone());
+        let ticket = |(at, seat)| Sale { seat, price_minor: price_minor(at), barcode: barcode(at), ..sale.clone() };
         Ok(seats.into_iter().enumerate().map(ticket).collect())
     }
 
     /// Rejects the lines of other events. A list that only calls the event otherwise gets a note.
-    fn check_event(&self, lines: &[&Row], list: &mut SalesList) {
+    fn check_event(&self, lines: &[Line], list: &mut SalesList) {
         let field = Field::Shared(Column::EventName);
-        let named = lines.iter().filter_map(|row| Some((row.line, self.words(row, field).ok()??)));
+        let rows = lines.iter().filter(|line| !line.is_left_out).map(|line| line.row);
+        let named = rows.filter_map(|row| Some((row.line, self.words(row, field).ok()??)));
         let (named, own): (Vec<(u64, String)>, _) = (named.collect(), normalised(&self.run.name));
         let is_other = |name: &str| !normalised(name).contains(&own) && !own.contains(&normalised(name));
         let others: Vec<&(u64, String)> = named.iter().filter(|(_, name)| is_other(name)).collect();
@@ -334,78 +369,44 @@ impl<'a> Reader<'a> {
         if named.iter().all(|(_, name)| name == first) {
             return list.notes.push(format!("The file is for “{first}”, and this event is “{}”", self.run.name));
         }
-        let message = |name| format!("The line is for “{name}”. Import each event's lines as a separate file");
+        let message = |name| format!("The line is for “{name}”. Leave out the lines of other events");
         list.faults.extend(others.iter().map(|(line, name)| fault(field, "other_event", message(name)).on(*line)));
     }
 
-    fn notes(&self, lines: &[&Row], sales: &[Sale]) -> Vec<String> {
-        let mut notes = Vec::new();
-        if self.priced_by.is_none() {
-            notes.push("The file has no prices, so a cancellation lists nothing to repay".to_string());
-        }
-        if self.header.at(STARTS_AT).is_none() && self.run.dates.len() > 1 {
-            notes.push("The file has no dates, so all its tickets are for this one".to_string());
-        }
-        notes.extend(self.missing_note());
-        let mut note = |words: &str, applies: &dyn Fn(&Row) -> bool| {
-            notes.extend(lines.iter().find(|row| applies(row)).map(|row| format!("{words}, as on line {}", row.line)));
+    fn notes(&self, lines: &[Line], sales: &[Sale]) -> Vec<String> {
+        let mut notes = notes::missing(self.header, self.run.dates.len() > 1);
+        let mut note = |words: &str, applies: &dyn Fn(&Line) -> bool| {
+            notes.extend(lines.iter().find(|it| applies(it)).map(|it| format!("{words}, as on line {}", it.row.line)));
         };
-        let has = |row: &Row, status| self.status(row) == Ok(status);
-        note("Tickets that are not paid yet are imported like the others", &|row| has(row, Status::Unpaid));
-        note("People who wait or were only invited are left out", &|row| has(row, Status::Waiting));
-        note("Lines with a quantity of 0 are left out", &|row| self.is_for_nobody(row));
-        note("A missing price counts as 0", &|row| {
-            self.priced_by.is_some_and(|field| field != Field::OrderTotal && self.cell(row, field).is_none())
-                && self.status(row).is_ok_and(Status::has_ticket)
+        note("Tickets that are not paid yet are imported like the others", &|line| line.has(Status::Unpaid));
+        note("People who wait or were only invited are left out", &|line| line.has(Status::Waiting));
+        note("Lines with a quantity of 0 are left out", &|line| self.is_for_nobody(line.row));
+        note("A missing price counts as 0", &|line| {
+            self.priced_by.is_some_and(|field| field != Field::OrderTotal && self.cell(line.row, field).is_none())
+                && (line.has(Status::Valid) || line.has(Status::Unpaid))
         });
-        notes.extend(lost_zeros_note(sales));
+        notes.extend(notes::lost_zeros(sales));
         notes
-    }
-
-    /// Returns a note about what is assumed for the columns that the file lacks.
-    fn missing_note(&self) -> Option<String> {
-        let lacks = |fields: &[Field]| fields.iter().all(|field| self.header.at(*field).is_none());
-        let missing = [
-            (lacks(&[QUANTITY, Field::Shared(Column::SeatThru)]), "no quantity, so each line or seat is one ticket"),
-            (lacks(&[Field::Status, Field::Cancelled]), "no status, so every line counts as valid"),
-            (lacks(&[Field::Barcode]), "no barcodes, so the door finds buyers by name"),
-        ];
-        let missing: Vec<&str> =
-            missing.into_iter().filter_map(|(is_missing, words)| is_missing.then_some(words)).collect();
-        (!missing.is_empty()).then(|| format!("The file has {}", missing.join("; ")))
     }
 }
 
-/// Checks the barcode and the order's number of a line with `count` tickets.
-fn check_numbers(sale: &Sale, count: usize) -> Result<(), Fault> {
+/// Checks the order's number and the barcodes of a line with `count` tickets.
+fn check_numbers(sale: &Sale, listed: &[&str], count: usize) -> Result<(), Fault> {
     if sale.order.as_ref().is_some_and(|order| order.chars().count() > EXTERNAL_ID_CHARS_MAX) {
         return Err(fault(Field::Order, "long_order", format!("It has more than {EXTERNAL_ID_CHARS_MAX} characters")));
     }
-    let Some(barcode) = &sale.barcode else { return Ok(()) };
+    let own = sale.barcode.as_deref();
+    let barcodes = if listed.is_empty() { own.as_slice() } else { listed };
     let advice = "Or leave the column out, and the door finds buyers by name";
-    if !BARCODE_CHARS.contains(&barcode.chars().count()) {
+    if let Some(barcode) = barcodes.iter().find(|barcode| !BARCODE_CHARS.contains(&barcode.chars().count())) {
         let message = format!("“{}” does not have 4 to 200 characters. Correct it. {advice}", clipped(barcode, 20));
         return Err(fault(Field::Barcode, "barcode_length", message));
     }
-    if count > 1 {
-        let message = format!("One barcode admits one person, and the line has {count}. Give each a line. {advice}");
-        return Err(fault(Field::Barcode, "shared_barcode", message));
-    }
-    Ok(())
-}
-
-/// Returns a note if some barcodes are shorter numbers than most, and none begins with 0.
-fn lost_zeros_note(sales: &[Sale]) -> Option<String> {
-    let barcodes = || sales.iter().filter_map(|sale| Some((sale.line, sale.barcode.as_deref()?)));
-    if !barcodes().all(|(_, text)| text.bytes().all(|byte| byte.is_ascii_digit()) && !text.starts_with('0')) {
-        return None;
-    }
-    let mut lengths: HashMap<usize, usize> = HashMap::new();
-    barcodes().for_each(|(_, text)| *lengths.entry(text.len()).or_default() += 1);
-    let (usual, _) = lengths.into_iter().max_by_key(|(length, count)| (*count, *length))?;
-    let (line, short) = barcodes().find(|(_, text)| text.len() < usual)?;
-    Some(format!(
-        "The barcode “{short}” on line {line} is shorter than most. If a spreadsheet has removed its leading zeros, it \
-         will not scan: import the original file"
-    ))
+    let message = match barcodes.len() {
+        0 => return Ok(()),
+        found if found == count => return Ok(()),
+        1 => format!("One barcode admits one person, and the line has {count}. Give each a line. {advice}"),
+        found => format!("The line has {found} barcodes, and its number of tickets is {count}"),
+    };
+    Err(fault(Field::Barcode, "shared_barcode", message))
 }

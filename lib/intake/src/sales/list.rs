@@ -3,32 +3,70 @@
 //! Release 0.5.0 knew fewer headers, and took the first sheet with prices. Where that reading differs, the file is read
 //! in both ways: its tickets may have been imported with other keys, and a file that it accepted is still accepted.
 
+use super::barcodes;
 use super::fields::{Edition, Field};
 use super::header::Header;
 use super::lines;
-use super::sale::{Options, Run, SalesList};
+use super::sale::{Options, Run, Sale, SalesList};
 use crate::ParseError;
-use crate::file::header::first_values;
 use crate::file::report::shared;
 use crate::file::{self, Limits, Row, Sheet};
+use crate::text::clipped;
 
 /// Reads a file. An error is about the file as a whole, and the faults of its lines are in the list.
 pub fn read(bytes: &[u8], run: &Run, options: &Options, limits: Limits) -> Result<SalesList, ParseError> {
     let usual = file::read(bytes, options.encoding.as_deref(), limits)?;
-    let better = sheet_with_barcodes(bytes, &usual, &options.columns, limits);
-    let (sheet, is_other_sheet) = (better.as_ref().unwrap_or(&usual), better.is_some());
-    let table = Header::find(&sheet.rows, &options.columns, Edition::Current)?;
+    let better = better_sheet(bytes, &usual, options, limits)?;
+    let sheet = better.as_ref().unwrap_or(&usual);
+    let options = with_barcode_column(sheet, options)?;
+    let (mut list, headers) = read_editions(&usual, better.as_ref(), run, &options)?;
+    list.is_other_sheet = better.is_some();
+    if options.may_be_imported {
+        list.usual_readings =
+            usual_readings(&usual, if better.is_some() { Vec::new() } else { headers }, run, &options);
+    }
+    Ok(list)
+}
+
+/// Adds the column that has the user's barcode to their choices, unless they have said where the barcodes are.
+fn with_barcode_column(sheet: &Sheet, options: &Options) -> Result<Options, ParseError> {
+    let mut options = options.clone();
+    let is_chosen = options.columns.iter().any(|(field, _)| field.family() == Field::Barcode);
+    let Some(sample) = options.sample_barcode.as_deref().filter(|_| !is_chosen) else { return Ok(options) };
+    let (header, below) = Header::likeliest(&sheet.rows, &options.columns, options.header_line, Edition::Current)?;
+    let is_free = |at: usize| options.columns.iter().all(|(_, column)| header.position(column) != Some(at));
+    if let Some((at, field)) = barcodes::column_of(&header, below, sample)
+        && header.at(field) != Some(at)
+        && is_free(at)
+    {
+        options.columns.push((field, header.reference(at)));
+        options.columns.extend((field != Field::Barcode).then(|| (Field::Barcode, String::new())));
+    }
+    Ok(options)
+}
+
+/// Returns the list, and the headers by which it was read.
+fn read_editions(
+    usual: &Sheet,
+    better: Option<&Sheet>,
+    run: &Run,
+    options: &Options,
+) -> Result<(SalesList, Vec<Header>), ParseError> {
+    let (sheet, is_other_sheet) = (better.unwrap_or(usual), better.is_some());
+    let table = Header::find(&sheet.rows, &options.columns, options.header_line, Edition::Current)?;
     let current = lines::read(sheet, &table, run, options);
-    let first = Header::find(&usual.rows, &options.columns, Edition::First).ok();
+    let first = Header::find(&usual.rows, &options.columns, options.header_line, Edition::First).ok();
     let first = first.filter(|(header, _)| is_other_sheet || *header != table.0);
-    let Some(mut first) = first.and_then(|table| lines::read(&usual, &table, run, options).ok()) else {
-        return current;
+    let Some((mut first, header)) = first.and_then(|it| Some((lines::read(usual, &it, run, options).ok()?, it.0)))
+    else {
+        return Ok((current?, vec![table.0]));
     };
+    let can_fall_back = first.faults.is_empty() && !(is_other_sheet && options.sheet.is_some());
     let (cause, other_reading) = match current {
-        Ok(list) if list.faults.is_empty() || !first.faults.is_empty() => {
-            return Ok(SalesList { other_reading: first.sales, is_other_sheet, ..list });
+        Ok(list) if list.faults.is_empty() || !can_fall_back => {
+            return Ok((SalesList { other_reading: first.sales, ..list }, vec![table.0, header]));
         }
-        Err(error) if !first.faults.is_empty() => return Err(error),
+        Err(error) if !can_fall_back => return Err(error),
         Err(error) => (error.message, Vec::new()),
         Ok(list) => {
             let fault = shared(&list.faults).remove(0);
@@ -40,65 +78,40 @@ pub fn read(bytes: &[u8], run: &Run, options: &Options, limits: Limits) -> Resul
     let what =
         if is_other_sheet { "the sheet with barcodes".into() } else { format!("“{}”", unread.join("”, “")) };
     first.warnings.insert(0, format!("The file is read without {what}, which would give this error: {cause}"));
-    Ok(SalesList { other_reading, is_other_sheet, ..first })
+    Ok((SalesList { other_reading, ..first }, vec![table.0, header]))
 }
 
-/// Returns a sheet with barcodes and the `chosen` columns, if the usual one is none. It has a line for each ticket,
-/// where the other may have one for each order.
-fn sheet_with_barcodes(bytes: &[u8], usual: &Sheet, chosen: &[(Field, String)], limits: Limits) -> Option<Sheet> {
-    let has_barcodes = |rows: &[Row]| {
-        let find = |chosen: &[(Field, String)]| Header::find(rows, chosen, Edition::Current).ok();
-        let has = |(header, below): (Header, &[Row])| header.at(Field::Barcode).is_some() && !below.is_empty();
-        find(chosen).is_some_and(|table| has(table) || find(&[]).is_some_and(has))
-    };
-    if has_barcodes(&usual.rows) { None } else { file::preferred_sheet(bytes, limits, &has_barcodes) }
-}
-
-/// The columns of a list of sales, for a person to check and to change.
-#[derive(Debug, Default)]
-pub struct Table {
-    pub columns: Vec<TableColumn>,
-    /// The [`Options::columns`] with which the file is read so.
-    pub chosen: Vec<(Field, String)>,
-}
-
-#[derive(Debug)]
-pub struct TableColumn {
-    pub name: String,
-    /// Its first different values.
-    pub values: Vec<String>,
-    /// `None` for a column that is not read.
-    pub field: Option<Field>,
-}
-
-impl Table {
-    /// Reads the header of a file. `wanted` has a field for each column, or is empty for the usual ones. Only the
-    /// differences count as chosen, so that the tickets of an earlier import keep their keys.
-    pub fn read(
-        bytes: &[u8],
-        encoding: Option<&str>,
-        wanted: &[Option<Field>],
-        limits: Limits,
-    ) -> Result<Table, ParseError> {
-        let usual = file::read(bytes, encoding, limits)?;
-        let sheet = sheet_with_barcodes(bytes, &usual, &[], limits).unwrap_or(usual);
-        let (suggested, _) = Header::likeliest(&sheet.rows, &[], Edition::Current)?;
-        let wanted_name = |field: Field| {
-            let columns = suggested.0.iter().zip(wanted).filter(|(_, wanted)| **wanted == Some(field));
-            // Of two columns for one field, the changed one is meant.
-            columns.min_by_key(|((_, usual), _)| *usual == Some(field)).map_or("", |((name, _), _)| name.as_str())
-        };
-        let mut chosen: Vec<(Field, String)> = Vec::new();
-        loop {
-            let (header, below) = Header::likeliest(&sheet.rows, &chosen, Edition::Current)?;
-            let is_open = |field: &Field| !wanted.is_empty() && chosen.iter().all(|(other, _)| other != field);
-            let differing = Field::all().filter(is_open).filter(|field| header.name(*field) != wanted_name(*field));
-            let differing: Vec<_> = differing.map(|field| (field, wanted_name(field).to_string())).collect();
-            if differing.is_empty() {
-                let column = |(at, (name, field))| TableColumn { name, values: first_values(below, at), field };
-                return Ok(Table { columns: header.0.into_iter().enumerate().map(column).collect(), chosen });
-            }
-            chosen.extend(differing);
+/// Returns the tickets as they are read without the user's choices, where that gives other keys than the `known` headers.
+fn usual_readings(sheet: &Sheet, mut known: Vec<Header>, run: &Run, options: &Options) -> Vec<Vec<Sale>> {
+    let options = Options { order: options.order, mark: options.mark, ..Options::default() };
+    let mut readings = Vec::new();
+    for edition in [Edition::Current, Edition::First] {
+        let Ok(table) = Header::find(&sheet.rows, &[], None, edition) else { continue };
+        if !known.iter().any(|header| header.has_keys_of(&table.0)) {
+            readings.extend(lines::read(sheet, &table, run, &options).ok().map(|list| list.sales));
+            known.push(table.0);
         }
     }
+    readings
+}
+
+/// Returns the sheet that the user has chosen, or else one with barcodes and the chosen columns, unless that is the
+/// usual one. Such a sheet has a line for each ticket, where the other may have one for each order.
+pub(super) fn better_sheet(
+    bytes: &[u8],
+    usual: &Sheet,
+    options: &Options,
+    limits: Limits,
+) -> Result<Option<Sheet>, ParseError> {
+    if let Some(wanted) = options.sheet.as_ref().filter(|wanted| **wanted != usual.name) {
+        let missing = || ParseError::invalid(format!("There is no sheet “{}” with lines", clipped(wanted, 40)));
+        return file::preferred_sheet(bytes, limits, &|name, _| name == wanted).map(Some).ok_or_else(missing);
+    }
+    let has_barcodes = |_: &str, rows: &[Row]| {
+        let find = |chosen: &[(Field, String)]| Header::find(rows, chosen, options.header_line, Edition::Current).ok();
+        let has = |(header, below): (Header, &[Row])| header.at(Field::Barcode).is_some() && !below.is_empty();
+        find(&options.columns).is_some_and(|table| has(table) || find(&[]).is_some_and(has))
+    };
+    let is_settled = options.sheet.is_some() || has_barcodes(&usual.name, &usual.rows);
+    Ok(if is_settled { None } else { file::preferred_sheet(bytes, limits, &has_barcodes) })
 }

@@ -1,7 +1,7 @@
 //! Gives each ticket of a list its place and its key, and finds the ticket that an earlier import has made of it.
 //!
 //! A ticket is looked for under its own key, then as one that was imported without its barcode, and then under the key
-//! of the list's other reading. The last two find each stored ticket for one line only.
+//! of the list's other readings. The last two find each stored ticket for one line only.
 
 use std::collections::{HashMap, HashSet};
 
@@ -19,8 +19,9 @@ use crate::ParseError;
 #[derive(Default)]
 pub struct DateSales {
     pub sales: Vec<Sale>,
-    /// As in [`SalesList`](super::SalesList), like the next.
+    /// As in [`SalesList`](super::SalesList), like the next two.
     pub other_reading: Vec<Sale>,
+    pub usual_readings: Vec<Vec<Sale>>,
     pub is_other_sheet: bool,
     /// Tells lists apart whose orders have the same numbers.
     pub source: Option<String>,
@@ -166,7 +167,8 @@ impl Matching {
     pub fn new(show: ShowId, house: &House, mut date: DateSales) -> Matching {
         let mut warnings = Vec::from_iter(drop_unknown_seats(house, &mut date));
         let tickets = keyed(show, house, date.sales, date.source.as_deref());
-        let others = keyed(show, house, date.other_reading, date.source.as_deref());
+        let readings = [date.other_reading].into_iter().chain(date.usual_readings);
+        let others = readings.flat_map(|sales| keyed(show, house, sales, date.source.as_deref())).collect();
         warnings.extend(house.products_warning(tickets.iter().map(|it| &it.sale)));
         Matching { tickets, others, is_other_sheet: date.is_other_sheet, warnings }
     }
@@ -183,6 +185,9 @@ impl Matching {
     /// Returns the list's tickets, the valid ones first, and signs that it does not fit the date. `stored` has what the
     /// date knows of [`Matching::keys`].
     pub fn finish(mut self, stored: &HashMap<ImportKey, Stored>) -> (Vec<Matched>, Vec<String>) {
+        if stored.is_empty() {
+            return (self.tickets, self.warnings);
+        }
         let mut taken = HashSet::new();
         for ticket in &mut self.tickets {
             ticket.known = stored.get(&ticket.key).map(|it| it.known(ticket.key));

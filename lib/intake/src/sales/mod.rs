@@ -3,6 +3,7 @@
 //! [`read`] turns a file into one [`Sale`] for each ticket, with its date. [`House`] then finds its seat or category,
 //! and [`Matching`] the ticket that an earlier import has made of it.
 
+mod barcodes;
 mod dates;
 mod doubts;
 mod fields;
@@ -11,13 +12,21 @@ mod house;
 mod lines;
 mod list;
 mod matching;
+mod notes;
+mod proposals;
 mod sale;
+mod selection;
 mod status;
+mod table;
 
 pub use dates::Date;
 pub use fields::{Field, shows_sales};
 pub use header::BARCODE_CHARS;
 pub use house::{House, HouseCategory};
-pub use list::{Table, TableColumn, read};
+pub use list::read;
 pub use matching::{DateSales, Known, Matched, Matching, Stored};
+pub use proposals::{Explanations, Proposal};
 pub use sale::{Options, Run, Sale, SalesList};
+pub use selection::OTHER_WORDS;
+pub use status::Status;
+pub use table::Table;

@@ -4,6 +4,8 @@ use holdfast_ledger::money::Currency;
 
 use super::dates::Date;
 use super::fields::Field;
+use super::proposals::Explanations;
+use super::status::Status;
 use crate::file::report::Wrong;
 use crate::moment::DateOrder;
 use crate::price::DecimalMark;
@@ -11,12 +13,29 @@ use crate::price::DecimalMark;
 /// The user's choices for a list.
 #[derive(Debug, Clone, Default)]
 pub struct Options {
-    /// Columns that do not have their usual names. An empty name leaves a column out.
+    /// Columns that do not have their usual names, each by its header or as `#3`. An empty name leaves a column out.
     pub columns: Vec<(Field, String)>,
     /// One of [`ENCODINGS`](crate::file::ENCODINGS), for a file whose encoding cannot be recognised.
     pub encoding: Option<String>,
     pub order: Option<DateOrder>,
     pub mark: Option<DecimalMark>,
+    /// The name of a workbook's sheet.
+    pub sheet: Option<String>,
+    /// The line that names the columns. 0 if none does.
+    pub header_line: Option<u64>,
+    /// What words in the column of states mean.
+    pub states: Vec<(String, Status)>,
+    /// The name of the category that a word in the column of categories means.
+    pub categories: Vec<(String, String)>,
+    /// Columns, each with the words whose lines give no ticket and end none.
+    pub leave_out: Vec<(String, Vec<String>)>,
+    pub left_out_lines: Vec<u64>,
+    /// The number of valid tickets, as the former system shows it.
+    pub expected_tickets: Option<usize>,
+    /// The barcode of one valid ticket.
+    pub sample_barcode: Option<String>,
+    /// The file may have been imported without these choices, so it is read in that way too.
+    pub may_be_imported: bool,
 }
 
 /// The production for which a list is read.
@@ -72,6 +91,12 @@ pub struct SalesList {
     pub unread: Option<String>,
     /// The tickets as an earlier import of the file may have read them. Empty if there is only one way.
     pub other_reading: Vec<Sale>,
-    /// That reading is of another sheet, so its lines are not those of `sales`.
+    /// The same for an import without the user's choices, if it [may have happened](Options::may_be_imported).
+    pub usual_readings: Vec<Vec<Sale>>,
+    /// Those readings are of another sheet, so their lines are not those of `sales`.
     pub is_other_sheet: bool,
+    /// What could give the expected number of tickets, if the list has another, or has unknown states.
+    pub explanations: Explanations,
+    /// The line of the valid ticket with the user's barcode, or why there is none.
+    pub sample: Option<Result<u64, String>>,
 }

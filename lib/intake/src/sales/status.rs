@@ -1,10 +1,11 @@
 //! Whether a line of a list of sales still stands.
 
+use super::fields::Field;
 use crate::file::cells;
 use crate::file::columns::key;
 use crate::{ParseError, yes_no};
 
-/// States, written as [`key`] returns them.
+/// States, written as [`key`] returns them. Users say what other words mean, so these lists do not grow.
 const VALID: &str = "paid charged sold valid ok active complete completed confirmed issued booked printed sent attending \
     checkedin notcheckedin scanned used free comp complimentary partiallyrefunded bezahlt verkauft gultig gebucht \
     bestatigt aktiv abgeschlossen pagado pagada vendido vendida valido valida confirmado confirmada completado \
@@ -31,19 +32,52 @@ const PAID_HEADERS: &str = "paid ispaid bezahlt pagado paye betaald";
 const STATUS_HEADERS: &str = "status statut stato estado zustand";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Status {
+pub enum Status {
     Valid,
     /// It is not paid yet, but its place is taken.
     Unpaid,
     /// The person waits for a place, or was only invited.
     Waiting,
     Cancelled,
+    /// The line has the state of the first line of its order. Only a user says so.
+    OfOrder,
 }
 
 impl Status {
-    pub fn has_ticket(self) -> bool {
+    /// Each with its name in requests, and the words that people read.
+    pub const ALL: [(Status, &'static str, &'static str); 5] = [
+        (Status::Valid, "paid", "Valid"),
+        (Status::Unpaid, "unpaid", "Valid, not paid yet"),
+        (Status::Waiting, "waiting", "No ticket yet"),
+        (Status::Cancelled, "cancelled", "Cancelled"),
+        (Status::OfOrder, "order", "As its order’s first line"),
+    ];
+
+    pub fn of_name(name: &str) -> Option<Status> {
+        Status::ALL.iter().find(|(_, known, _)| *known == name).map(|(status, ..)| *status)
+    }
+
+    pub fn name(self) -> &'static str {
+        Status::ALL.iter().find(|(status, ..)| *status == self).map_or("", |(_, name, _)| name)
+    }
+
+    /// Returns what a word means in a column that is read as `field`, unless the user says otherwise.
+    pub fn of_value(word: &str, field: Field, header: &str) -> Option<Status> {
+        match (word, field) {
+            ("", _) => Some(Status::Valid),
+            (word, Field::Cancelled) => read_cancelled(word).ok(),
+            (word, _) => usual(word, header),
+        }
+    }
+
+    pub(super) fn has_ticket(self) -> bool {
         matches!(self, Status::Valid | Status::Unpaid)
     }
+}
+
+/// Returns the meaning of a word that is known in a column of states.
+pub(super) fn usual(text: &str, header: &str) -> Option<Status> {
+    read(text, header).ok()
 }
 
 fn of_word(text: &str) -> Option<Status> {
@@ -81,7 +115,7 @@ pub(super) fn read(text: &str, header: &str) -> Result<Status, ParseError> {
         (Ok(false), true, _) => Ok(Status::Cancelled),
         (Ok(false), _, true) => Ok(Status::Unpaid),
         _ => Err(ParseError::invalid(format!(
-            "The state “{text}” is not known. Write paid or cancelled, or leave the column “{header}” out"
+            "The state “{text}” is not known. Say whether it means paid, unpaid, waiting or cancelled in “{header}”"
         ))),
     }
 }

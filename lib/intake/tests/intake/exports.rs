@@ -120,7 +120,12 @@ fn a_quantity_that_each_line_of_an_order_repeats_is_not_multiplied() {
 #[test]
 fn missing_columns_and_prices_get_a_note() {
     let notes = read("name,price\nAda,10\nBo,n/a\n").notes;
-    for words in ["no quantity", "no status", "no barcodes", "A missing price counts as 0, as on line 3"] {
+    for words in [
+        "read as the quantity",
+        "read as the status",
+        "read as the barcode",
+        "A missing price counts as 0, as on line 3",
+    ] {
         assert!(has(&notes, words), "{words}: {notes:?}");
     }
     assert_eq!(read("barcode,quantity,status,price,date\n1234,1,paid,10,2035-02-03\n").notes, [""; 0]);
@@ -139,17 +144,14 @@ fn a_file_that_was_accepted_without_a_column_still_is_and_gets_a_warning() {
 
 #[test]
 fn a_table_chooses_only_what_differs() {
-    let table = |wanted: &[Option<Field>]| {
-        let file = b"Order,Ticket Full Name,Host,Scan\n7,Bo,Ada,AB1\n7,Cy,Ada,AB2\n";
-        Table::read(file, None, wanted, Limits::PLAN_UPLOAD).expect("a table")
-    };
-    let usual = table(&[]);
-    assert_eq!(usual.columns[3].values, ["AB1", "AB2"]);
-    assert_eq!(table(&Vec::from_iter(usual.columns.iter().map(|column| column.field))).chosen, []);
+    let file = b"Order,Ticket Full Name,Host,Scan\n7,Bo,Ada,AB1\n7,Cy,Ada,AB2\n";
+    let table = Table::open(file, &Options::default(), Limits::PLAN_UPLOAD).expect("a table");
+    assert_eq!(table.values(3), ["AB1", "AB2"]);
+    assert_eq!(table.choose(&table.usual()).expect("options").1.columns, []);
     let wanted = [Some(Field::Order), Some(Field::Name), Some(Field::BuyerName), None];
-    let changed = table(&wanted);
-    assert_eq!(Vec::from_iter(changed.columns.iter().map(|column| column.field)), wanted);
-    assert_eq!(changed.chosen, [(Field::BuyerName, "Host".into()), (Field::Name, "Ticket Full Name".into())]);
+    let (fields, options) = table.choose(&wanted).expect("options");
+    assert_eq!(fields, wanted);
+    assert_eq!(options.columns, [(Field::BuyerName, "Host".into()), (Field::Name, "Ticket Full Name".into())]);
 }
 
 #[test]

@@ -5,6 +5,7 @@ mod exports;
 mod files;
 mod limits;
 mod maps;
+mod meanings;
 mod neighbours;
 mod outcome;
 mod plans;

@@ -9,6 +9,7 @@ mod orders;
 mod proposal;
 mod totals;
 
+pub use self::import::earlier_imports;
 use crate::client::error::PageError;
 use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::Show;

@@ -2,7 +2,10 @@
 
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::file::tickets::Header;
-use holdfast_intake::sales::{Field, TableColumn};
+use holdfast_intake::sales::Field;
+
+/// The choice for a column of a list of sales whose words decide which lines count.
+pub const FILTER: &str = "filter";
 
 /// A column of the file, with all that it can be read as.
 pub struct ColumnShown {
@@ -33,11 +36,11 @@ impl ColumnShown {
         ColumnShown { name: header.name, values: header.values.join(" · "), field: field_of(at), options }
     }
 
-    pub fn of_sales(at: usize, column: TableColumn) -> ColumnShown {
-        let option =
-            |it: Field| ColumnOption { name: it.name(), label: it.label(), is_chosen: column.field == Some(it) };
-        let options = Field::all().map(option).collect();
-        ColumnShown { name: column.name, values: column.values.join(" · "), field: field_of(at), options }
+    pub fn of_sales(at: usize, name: String, values: &[String], field: Option<Field>, is_filter: bool) -> ColumnShown {
+        let option = |it: Field| ColumnOption { name: it.name(), label: it.label(), is_chosen: field == Some(it) };
+        let filter = ColumnOption { name: FILTER, label: "Decides which lines count", is_chosen: is_filter };
+        let options = Field::all().map(option).chain([filter]).collect();
+        ColumnShown { name, values: values.join(" · "), field: field_of(at), options }
     }
 
     pub fn chosen(&self) -> &str {

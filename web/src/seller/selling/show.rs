@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::imports::EarlierImport;
 use holdfast_api::model::organisers::ProfileView;
+use holdfast_ledger::entities::Permission;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};
 
@@ -42,6 +44,8 @@ struct ShowPage {
     /// Whether the cluster deletes drafts.
     has_productions: bool,
     stats: SalesStats,
+    earlier: Vec<EarlierImport>,
+    may_undo: bool,
     admitted: Option<crate::ui::money::Count>,
     /// The page is the last step of "Create an event".
     is_review: bool,
@@ -100,6 +104,8 @@ impl ShowPage {
             kept_dates: String::new(),
             is_review: false,
             admitted: super::stats::admitted(visit, &show).await,
+            earlier: crate::seller::box_office::earlier_imports(visit, &show).await,
+            may_undo: show.organiser_id.as_deref().is_some_and(|it| visit.may(it, Permission::Refunds)),
             lacks_profile,
             chrome: Chrome::new(visit, "sell"),
             show,

@@ -93,7 +93,7 @@ pub trait OrderExt {
     fn total(&self) -> String;
     /// Returns whether its total is 0, so that it has no payment.
     fn is_free(&self) -> bool;
-    /// Returns the refunded sum, if there is one.
+    /// Returns the refunded sum, if there is one. The undoing of an import is no refund.
     fn refunded(&self) -> Option<String>;
     /// Returns the buyer's refund request, if it is undecided.
     fn open_request(&self) -> Option<&RefundRequest>;
@@ -155,7 +155,9 @@ impl OrderExt for Order {
     }
 
     fn refunded(&self) -> Option<String> {
-        Some(self.refunded.as_ref()?.shown(self.currency.code()))
+        let undone = self.refunds.iter().filter(|refund| refund.undoes_import).map(|refund| refund.amount_minor);
+        let minor = self.refunded.as_ref()?.minor(self.currency)?.saturating_sub(undone.sum());
+        (minor > 0).then(|| money::of_minor(minor, self.currency.code()))
     }
 
     fn open_request(&self) -> Option<&RefundRequest> {
@@ -297,7 +299,7 @@ impl OrderExt for Order {
             OrderStatus::Created if self.expires_in_seconds == 0 => t!("ran-out"),
             OrderStatus::Created => t!("order-waiting-for-payment"),
             OrderStatus::AwaitingPayment => t!("order-waiting-for-the-bank"),
-            OrderStatus::Complete if self.refunded.is_some() => t!("partly-refunded"),
+            OrderStatus::Complete if self.refunded().is_some() => t!("partly-refunded"),
             OrderStatus::Complete if self.is_free() => t!("confirmed"),
             OrderStatus::Complete if self.method == Some(IssueMethod::Invoice) => t!("on-invoice"),
             OrderStatus::Complete => t!("paid"),

@@ -107,6 +107,10 @@ pub trait OrderRefundsExt {
     /// Returns whether every ticket was refunded or is being refunded, by refunds of single tickets.
     fn is_all_refunding(&self) -> bool;
     fn has_failed_refund(&self) -> bool;
+    /// Returns the refunds without those that undo an import, which buyers do not read as refunds.
+    fn money_refunds(&self) -> Vec<&Refund>;
+    /// Returns the names of the tickets whose import was undone, if there are any.
+    fn undone_names(&self) -> Option<String>;
     /// Returns whether a refund was withdrawn, awaits a decision, or has ended an unpaid invoice or an import.
     fn has_unpromised_refund(&self) -> bool;
     /// Tells the buyer when to expect the refunds that are in progress.
@@ -150,6 +154,15 @@ impl OrderRefundsExt for Order {
 
     fn has_failed_refund(&self) -> bool {
         self.refunds.iter().any(Refund::has_failed)
+    }
+
+    fn money_refunds(&self) -> Vec<&Refund> {
+        self.refunds.iter().filter(|refund| !refund.undoes_import).collect()
+    }
+
+    fn undone_names(&self) -> Option<String> {
+        let undone = self.refunds.iter().filter(|refund| refund.undoes_import);
+        Some(undone.map(|refund| refund.subject(self)).collect::<Vec<_>>().join("; ")).filter(|names| !names.is_empty())
     }
 
     fn has_unpromised_refund(&self) -> bool {

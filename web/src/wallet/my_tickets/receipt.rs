@@ -13,7 +13,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::held::ShowFacts;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{IssuedExt, LineExt, Order, OrderExt, SeatExt};
+use crate::ui::views::{IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, SeatExt};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

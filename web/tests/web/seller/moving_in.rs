@@ -31,10 +31,15 @@ async fn a_list_of_sales_is_corrected_previewed_and_imported() {
     let unnamed =
         browser.upload(&page, file).await.is(200).has("1 new").has("Müller").has_not("<b>M").has_not("<td>0012345");
     let unnamed = unnamed.has("aria-label=\"Column Zutritt\"");
-    let columns = [("column0", "barcode"), ("column1", "name"), ("column2", "row"), ("column3", "seat")];
-    // A form whose columns were changed confirms nothing.
-    let preview = browser.answer(unnamed, &page, &columns).await.is(200).has("<td>0012345</td>").has("1 new");
-    browser.answer(preview, &page, &columns).await.is(200).has("The import is complete");
+    let mut fields = vec![("column1", "name"), ("column2", "row"), ("column3", "seat"), ("sampleBarcode", "0012345")];
+    fields.push(("expectedTickets", "2"));
+    let preview = browser.answer(unnamed.has_not("import-confirm"), &page, &fields).await.is(200);
+    let preview = preview.has("<td>0012345</td>").has("The numbers differ").has("Import anyway");
+    // A form whose columns were changed confirms nothing, and the barcode does not overrule it.
+    let changed = browser.answer(preview, &page, &fields).await.is(200).has("is not read as barcodes");
+    fields.push(("column0", "barcode"));
+    let preview = browser.answer(changed, &page, &fields).await.is(200).has("1 new");
+    browser.answer(preview, &page, &fields).await.is(200).has("The import is complete");
     show.publish().await;
     assert_eq!(show.stock().await, [3, 0, 1]);
     browser.get(&format!("/sell/shows/{}/orders", show.id)).await.is(200).has("Imported");
@@ -45,7 +50,9 @@ async fn the_choice_of_emails_counts_when_the_import_is_confirmed() {
     let (browser, show) = theatre(json!({"name": "Forum"})).await;
     let page = format!("/sell/shows/{}/import", show.id);
     let preview = browser.upload(&page, b"row,seat\nA,1\n").await.is(200);
-    let fields = [("column0", "row"), ("column1", "seat"), ("notify", "yes")];
+    let mut fields = vec![("column0", "row"), ("column1", "seat"), ("expectedTickets", "1"), ("noBarcodes", "no")];
+    let preview = browser.answer(preview, &page, &fields).await.is(200);
+    fields.push(("notify", "yes"));
     browser.answer(preview, &page, &fields).await.is(409).has("Buyers cannot open the tickets of a draft");
 }
 

@@ -59,6 +59,21 @@ async fn a_guest_pays_with_an_address_and_later_makes_an_account() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn no_page_of_the_buyer_calls_an_undone_import_a_refund() {
+    let (mut show, buyer) = (Show::standing(SHARED_URL, 20, 10).await, Browser::new());
+    let text = format!("email,price\n{},40\n", new_email());
+    show.send("POST", "/issue/file", json!({"text": text})).await.is(200);
+    let orders = show.send("GET", "/orders", Value::Null).await.is(200).body;
+    let order = format!("/orders/{}", orders[0]["id"].as_str().unwrap());
+    buyer.submit(&emailed_link(&order).await, "/auth/guest", &[]).await.is(303);
+    show.send("POST", "/issue/file", json!({"text": text, "undo": true})).await.is(200);
+    buyer.get(&order).await.has("has taken back the import");
+    for path in ["/orders", &order, &format!("{order}/receipt")] {
+        buyer.get(path).await.is(200).has_not("Refund").has_not(" refund");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_form_without_its_token_makes_no_guest() {
     let mut show = Show::standing(SHARED_URL, 20, 10).await;
     let (browser, here) = (Browser::new(), page(&show));

@@ -2,15 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_intake::file::Limits;
+use holdfast_intake::file::{COLUMNS_MAX, Limits};
 use holdfast_intake::moment::DateOrder;
 use holdfast_intake::price::DecimalMark;
-use holdfast_intake::sales::{self, Field, Options, Run, SalesList};
+use holdfast_intake::sales::{self, Field, Options, Run, SalesList, Status};
 use holdfast_intake::text::tidy;
 use holdfast_ledger::entities::ImportFile;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use utoipa::ToSchema;
 
+use super::earlier::file_of_id;
 use crate::routes::shows::plan::source::decoded;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
@@ -18,8 +20,11 @@ use crate::wire::fields::{self, FieldErrors, Members, Raw};
 
 /// The longest name of a source, in characters.
 const SOURCE_CHARS_MAX: usize = 100;
+/// The longest member that says what values mean, in bytes, and the most lines that are left out by their numbers.
+const MEANINGS_BYTES_MAX: usize = 64 << 10;
+const LEFT_OUT_LINES_MAX: usize = 100;
 
-/// A list of tickets that were sold elsewhere: exactly one of `text` and `base64`.
+/// A list of tickets that were sold elsewhere: exactly one of `text` and `base64`, or an `importId` to undo.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = SalesImport, example = json!({"text": "order,barcode,name,row,seat,price\n17,0012345,Ada King,A,1,40\n"}))]
 #[serde(rename_all = "camelCase")]
@@ -32,9 +37,39 @@ pub struct ImportBody<'a> {
     #[schema(value_type = Option<String>)]
     base64: Raw<'a>,
     /// The headers of columns that do not have their usual names, such as `{"barcode": "Code"}`. An empty header leaves
-    /// a column out.
+    /// a column out, and `#3` is the third column.
     #[schema(value_type = Option<BTreeMap<String, String>>)]
     columns: Raw<'a>,
+    /// The number of valid tickets that the former system shows for this file, including those that are imported
+    /// already. If the file has another, nothing is imported.
+    #[schema(value_type = Option<u32>)]
+    expected_tickets: Raw<'a>,
+    /// The barcode of one valid ticket. The column that has it is read as the barcodes, unless `columns` names them. If
+    /// no valid ticket gets it, nothing is imported.
+    #[schema(value_type = Option<String>)]
+    sample_barcode: Raw<'a>,
+    /// What words in the column of states mean: `paid`, `unpaid`, `waiting`, `cancelled`, or `order` for the state of the
+    /// order's first line. The empty word is an empty cell, and `*` is every word that is not known.
+    #[schema(value_type = Option<BTreeMap<String, String>>)]
+    states: Raw<'a>,
+    /// The name of the category that each word in the column of categories means. The empty word is a line without one.
+    #[schema(value_type = Option<BTreeMap<String, String>>)]
+    categories: Raw<'a>,
+    /// Headers, each with the words whose lines give no ticket, such as `{"Product": ["Parking"]}`. `*` is any value.
+    #[schema(value_type = Option<BTreeMap<String, Vec<String>>>)]
+    leave_out: Raw<'a>,
+    /// The numbers of up to 100 lines that are no tickets, such as sums.
+    #[schema(value_type = Option<Vec<u32>>)]
+    leave_out_lines: Raw<'a>,
+    /// The name of the workbook's sheet to read.
+    #[schema(value_type = Option<String>)]
+    sheet: Raw<'a>,
+    /// The line that names the columns, or 0 if none does.
+    #[schema(value_type = Option<u32>)]
+    header_line: Raw<'a>,
+    /// With `undo`, in place of the file: an id from `GET /api/shows/{id}/imports`. It reaches only this show.
+    #[schema(value_type = Option<String>)]
+    import_id: Raw<'a>,
     /// The name of the list's origin, such as an agency, of up to 100 characters. Lines without a barcode are known only
     /// to lists of the same source, so two sources can both have an order 1.
     #[schema(value_type = Option<String>)]
@@ -66,7 +101,9 @@ pub struct ImportRequest {
     /// The member of the body that has the file.
     field: &'static str,
     bytes: Vec<u8>,
-    options: Options,
+    pub options: Options,
+    /// The import to undo, if the request has no file.
+    pub import: Option<ImportFile>,
     pub source: Option<String>,
     pub is_undo: bool,
     pub notify: bool,
@@ -78,6 +115,20 @@ fn columns(raw: Raw<'_>) -> Option<Vec<(Field, String)>> {
     headers.into_iter().map(|(name, header)| Some((Field::of_name(&name)?, header))).collect()
 }
 
+/// Reads an object that says what values mean.
+fn meanings<T: DeserializeOwned>(raw: Raw<'_>) -> Option<Vec<(String, T)>> {
+    let text = Some(raw?.get()).filter(|text| text.len() <= MEANINGS_BYTES_MAX)?;
+    Some(serde_json::from_str::<BTreeMap<String, T>>(text).ok()?.into_iter().collect())
+}
+
+fn states(raw: Raw<'_>) -> Option<Vec<(String, Status)>> {
+    meanings::<String>(raw)?.into_iter().map(|(word, name)| Some((word, Status::of_name(&name)?))).collect()
+}
+
+fn line_numbers(raw: Raw<'_>) -> Option<Vec<u64>> {
+    fields::array(raw, LEFT_OUT_LINES_MAX)?.into_iter().map(|line| fields::unsigned(Some(line))).collect()
+}
+
 /// Returns the choice whose word was sent.
 fn one_of<T>(raw: Raw<'_>, choices: [(&str, T); 2]) -> Option<T> {
     let sent = fields::text(raw)?;
@@ -85,9 +136,51 @@ fn one_of<T>(raw: Raw<'_>, choices: [(&str, T); 2]) -> Option<T> {
 }
 
 impl ImportBody<'_> {
+    /// Reads the members that say how the file is read.
+    fn options(&self, errors: &mut FieldErrors) -> Options {
+        let order = |raw| one_of(raw, [("day", DateOrder::DayFirst), ("month", DateOrder::MonthFirst)]);
+        let mark = |raw| one_of(raw, [("point", DecimalMark::Point), ("comma", DecimalMark::Comma)]);
+        let encoding = errors.optional(self.encoding, fields::text, "encoding", "Must be a string").map(String::from);
+        let count = |raw| fields::unsigned(raw).and_then(|count| usize::try_from(count).ok());
+        let filled = |raw| fields::text(raw).map(|text| text.trim().to_string()).filter(|text| !text.is_empty());
+        let filters = |raw| meanings(raw).filter(|columns| columns.len() <= COLUMNS_MAX);
+        let of_columns = "Must map columns such as order, barcode and name to their headers";
+        let of_states = "Must map words to paid, unpaid, waiting, cancelled or order";
+        let of_categories = "Must map words to the names of categories";
+        let (of_filters, of_lines) = ("Must map headers to lists of words", "Must list at most 100 numbers of lines");
+        Options {
+            columns: errors.optional(self.columns, columns, "columns", of_columns).unwrap_or_default(),
+            // A JSON string is Unicode already.
+            encoding: encoding.filter(|_| self.text.is_none()),
+            order: errors.optional(self.date_order, order, "dateOrder", "Must be day or month"),
+            mark: errors.optional(self.decimal_mark, mark, "decimalMark", "Must be point or comma"),
+            sheet: errors.optional(self.sheet, filled, "sheet", "Must be a non-empty string"),
+            header_line: errors.optional(self.header_line, fields::unsigned, "headerLine", "Must be a whole number"),
+            states: errors.optional(self.states, states, "states", of_states).unwrap_or_default(),
+            categories: errors.optional(self.categories, meanings, "categories", of_categories).unwrap_or_default(),
+            leave_out: errors.optional(self.leave_out, filters, "leaveOut", of_filters).unwrap_or_default(),
+            left_out_lines: errors
+                .optional(self.leave_out_lines, line_numbers, "leaveOutLines", of_lines)
+                .unwrap_or_default(),
+            expected_tickets: errors.optional(
+                self.expected_tickets,
+                count,
+                "expectedTickets",
+                "Must be a whole number",
+            ),
+            sample_barcode: errors.optional(self.sample_barcode, filled, "sampleBarcode", "Must be a non-empty string"),
+            may_be_imported: false,
+        }
+    }
+
     pub fn read(&self) -> Result<ImportRequest, ApiError> {
         let mut errors = FieldErrors::default();
+        let is_undo = errors.flag(self.undo, "undo");
+        let is_alone = is_undo && self.text.or(self.base64).is_none();
+        let id = |raw| file_of_id(&fields::text(raw)?).filter(|_| is_alone);
+        let import = errors.optional(self.import_id, id, "importId", "Must be an import's id, with undo and no file");
         let file = match (self.text, self.base64) {
+            (None, None) if self.import_id.is_some() => Some(("importId", Vec::new())),
             (Some(_), None) => {
                 let text = errors.require(fields::text(self.text), "text", "Must be a string");
                 text.map(|text| ("text", text.into_owned().into_bytes()))
@@ -98,20 +191,9 @@ impl ImportBody<'_> {
             }
             _ => errors.require(None, "text", "Send exactly one of text and base64"),
         };
-        let expected = "Must map columns such as order, barcode and name to their headers";
-        let order = |raw| one_of(raw, [("day", DateOrder::DayFirst), ("month", DateOrder::MonthFirst)]);
-        let mark = |raw| one_of(raw, [("point", DecimalMark::Point), ("comma", DecimalMark::Comma)]);
-        let encoding = errors.optional(self.encoding, fields::text, "encoding", "Must be a string").map(String::from);
-        let options = Options {
-            columns: errors.optional(self.columns, columns, "columns", expected).unwrap_or_default(),
-            // A JSON string is Unicode already.
-            encoding: encoding.filter(|_| self.text.is_none()),
-            order: errors.optional(self.date_order, order, "dateOrder", "Must be day or month"),
-            mark: errors.optional(self.decimal_mark, mark, "decimalMark", "Must be point or comma"),
-        };
+        let options = self.options(&mut errors);
         let notify = errors.flag(self.notify, "notify");
         let assigns_seats = errors.flag(self.assign_seats, "assignSeats");
-        let is_undo = errors.flag(self.undo, "undo");
         let short =
             |raw| fields::text(raw).filter(|text| text.chars().count() <= SOURCE_CHARS_MAX).map(|text| tidy(&text));
         let source = errors.optional(self.source, short, "source", "Must be a string of at most 100 characters");
@@ -120,6 +202,7 @@ impl ImportBody<'_> {
             field,
             bytes,
             options,
+            import,
             source,
             is_undo,
             notify,
@@ -129,6 +212,19 @@ impl ImportBody<'_> {
 }
 
 impl ImportRequest {
+    /// Returns whether the request states a fact or a meaning. Only then is the file compared with imports that have read
+    /// it in another way, because other clients may send one file with several readings on purpose.
+    pub fn is_guided(&self) -> bool {
+        let Options { expected_tickets, sample_barcode, states, categories, leave_out, sheet, header_line, .. } =
+            &self.options;
+        let has_meanings = !(states.is_empty() && categories.is_empty() && leave_out.is_empty());
+        expected_tickets.is_some()
+            || sample_barcode.is_some()
+            || has_meanings
+            || sheet.is_some()
+            || header_line.is_some()
+    }
+
     /// Returns the identity of the file, whether it was picked or pasted. One that is read with its dates has another,
     /// because undoing it reaches all dates, and otherwise only the one that the request names.
     pub fn file(&self, has_dates: bool) -> ImportFile {

@@ -6,7 +6,7 @@ use holdfast_intake::ParseError;
 use holdfast_intake::file::report::Wrong;
 use holdfast_intake::sales::{DateSales, House, HouseCategory, Known, Matched, Matching, Sale, Stored};
 use holdfast_ledger::command::{ImportStock, LateBarcode};
-use holdfast_ledger::entities::{Holding, ImportKey, Show};
+use holdfast_ledger::entities::{Holding, ImportFile, ImportKey, Show};
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
@@ -45,6 +45,10 @@ pub struct Changes {
     pub paid_minor: u64,
     /// The number of free places once the changes are made.
     pub free_after: usize,
+    /// The list has new tickets, and does not recognise some that the same file has created.
+    pub doubles: bool,
+    /// The lines whose known tickets do not get their barcodes.
+    pub lines_without_barcodes: Vec<u64>,
     pub remarks: Remarks,
     pub warnings: Vec<String>,
     pub faults: Vec<Wrong>,
@@ -57,8 +61,8 @@ struct Compared {
     place: Result<ImportStock, ParseError>,
     known: Option<Known>,
     seat: Option<NamedSeat>,
-    /// Its known ticket has another price or email address.
-    is_corrected: bool,
+    /// Its known ticket has another price, or another email address.
+    corrected: [bool; 2],
 }
 
 /// The holding of the seat that a line names, and the seat's category unless that is kept back.
@@ -106,7 +110,7 @@ fn stored(state: &Ledger, show: ShowId, key: ImportKey) -> Result<Option<(Import
 
 impl Compared {
     fn new(Matched { sale, key, place, known, .. }: Matched) -> Compared {
-        Compared { sale, key, place, known, seat: None, is_corrected: false }
+        Compared { sale, key, place, known, seat: None, corrected: [false; 2] }
     }
 
     /// Returns the seat that the line names, unless its ticket was imported for that one.
@@ -121,14 +125,14 @@ impl Compared {
         Ok(None)
     }
 
-    fn read_is_corrected(&self, state: &Ledger) -> Result<bool, StoreError> {
-        let Some(code) = self.known.as_ref().map(|known| known.ticket.code) else { return Ok(false) };
-        let Some(order) = query::order(state, code.order)? else { return Ok(false) };
+    fn read_corrected(&self, state: &Ledger) -> Result<[bool; 2], StoreError> {
+        let Some(code) = self.known.as_ref().map(|known| known.ticket.code) else { return Ok([false; 2]) };
+        let Some(order) = query::order(state, code.order)? else { return Ok([false; 2]) };
         let price_minor = order.first_line_of(code.ticket).map(|at| order.lines[at].price_minor);
         let email = query::imported_buyer(state, code.order)?.email;
         let has_other_email =
             !email.is_empty() && self.sale.email.as_ref().is_some_and(|new| new.to_lowercase() != email.to_lowercase());
-        Ok(has_other_email || price_minor != Some(self.sale.price_minor))
+        Ok([price_minor != Some(self.sale.price_minor), has_other_email])
     }
 
     fn wrong(&self, code: &str, message: impl Into<String>) -> Wrong {
@@ -145,7 +149,12 @@ impl Compared {
 }
 
 /// Compares the tickets of a list for one date with the ledger.
-pub async fn compare(app: &App, (id, show): (ShowId, &Show), sales: DateSales) -> Result<Changes, ApiError> {
+pub async fn compare(
+    app: &App,
+    (id, show): (ShowId, &Show),
+    sales: DateSales,
+    file: ImportFile,
+) -> Result<Changes, ApiError> {
     let (stock, assigns_seats) = (Stock::read(app, id, show).await?, sales.assigns_seats);
     let identify = move || {
         let matching = Matching::new(id, &stock.house, sales);
@@ -162,14 +171,15 @@ pub async fn compare(app: &App, (id, show): (ShowId, &Show), sales: DateSales) -
     let mut tickets: Vec<Compared> = tickets.into_iter().map(Compared::new).collect();
     for some in tickets.chunks_mut(READ_TICKETS) {
         let read = |state: &Ledger| {
-            let of = |ticket: &Compared| Ok((ticket.read_seat(state)?, ticket.read_is_corrected(state)?));
+            let of = |ticket: &Compared| Ok((ticket.read_seat(state)?, ticket.read_corrected(state)?));
             some.iter().map(of).collect::<Result<Vec<_>, StoreError>>()
         };
         let facts = app.read(Consistency::Stale, read).await?.value;
-        some.iter_mut().zip(facts).for_each(|(ticket, facts)| (ticket.seat, ticket.is_corrected) = facts);
+        some.iter_mut().zip(facts).for_each(|(ticket, facts)| (ticket.seat, ticket.corrected) = facts);
         tokio::task::yield_now().await;
     }
-    let mut changes = Changes { warnings, ..sums(&tickets) };
+    let doubles = would_double(app, id, file, &tickets).await?;
+    let mut changes = Changes { warnings, doubles, ..sums(&tickets) };
     let new = sort_out(&mut changes, tickets, versions::has_import_files(app.cluster_version()));
     let voided: Vec<TicketId> = changes.voided.keys().copied().collect();
     for some in voided.chunks(READ_TICKETS) {
@@ -181,6 +191,22 @@ pub async fn compare(app: &App, (id, show): (ShowId, &Show), sales: DateSales) -
     }
     give_places(&mut changes, new, stock, assigns_seats);
     Ok(changes)
+}
+
+/// Returns whether a list has new tickets, and lacks unused ones of its own file. Another reading changes most keys, so
+/// one page of them shows it.
+async fn would_double(app: &App, show: ShowId, file: ImportFile, tickets: &[Compared]) -> Result<bool, ApiError> {
+    if !tickets.iter().any(|ticket| ticket.known.is_none() && ticket.sale.is_valid()) {
+        return Ok(false);
+    }
+    let read = |state: &Ledger| query::tickets_of_file(state, show, file, None, PAGE_ROWS_MAX);
+    let earlier = app.read(Consistency::Stale, read).await?.value.rows;
+    let mut unknown: HashSet<TicketId> =
+        earlier.iter().filter(|it| it.used.is_none()).map(|it| it.code.ticket).collect();
+    for known in tickets.iter().filter_map(|ticket| ticket.known.as_ref()) {
+        unknown.remove(&known.ticket.code.ticket);
+    }
+    Ok(!unknown.is_empty())
 }
 
 /// Adds up the valid tickets of the list.
@@ -238,12 +264,15 @@ fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known, adds_bar
     changes.remarks.add_if(held.is_none(), Remark::Refunded, sale.line);
     changes.remarks.add_if(is_moved && held.is_some(), Remark::KeepsSeat, sale.line);
     let is_same_buyer = held.is_some() && known.other_buyer.is_none();
-    changes.remarks.add_if(is_same_buyer && ticket.is_corrected, Remark::Corrected, sale.line);
+    let [has_other_price, has_other_email] = ticket.corrected;
+    changes.remarks.add_if(is_same_buyer && has_other_price, Remark::OtherPrice, sale.line);
+    changes.remarks.add_if(is_same_buyer && has_other_email, Remark::OtherEmail, sale.line);
     if known.gets_barcode && adds_barcodes {
         changes.barcodes.push(LateBarcode { known: known.key, barcode: ticket.key });
     } else if sale.barcode.is_some() && known.key != ticket.key {
         let remark = if known.gets_barcode { Remark::BarcodeNeedsVersion } else { Remark::BarcodeNotAdded };
         changes.remarks.add_if(held.is_some(), remark, sale.line);
+        changes.lines_without_barcodes.push(sale.line);
     }
 }
 

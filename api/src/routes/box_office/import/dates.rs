@@ -49,6 +49,17 @@ pub async fn read_run(app: &App, id: ShowId, show: Show) -> Result<(Vec<(ShowId,
     Ok((dates, run, index))
 }
 
+/// Returns whether any of the dates has sold a ticket, which an earlier import may have created.
+pub async fn have_sales(app: &App, dates: &[(ShowId, Show)]) -> Result<bool, ApiError> {
+    for (_, show) in dates {
+        let categories = app.read(Consistency::Stale, |state| query::categories(state, show)).await?.value;
+        if categories.iter().any(|(_, category)| category.stock.sold > 0) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// Returns a date on which a file changes nothing.
 pub fn unchanged(id: ShowId, show: &Show) -> ImportedDate {
     let starts = zone_of(show).show(show.details.starts_ms);

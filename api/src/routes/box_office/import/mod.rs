@@ -7,6 +7,8 @@ mod batches;
 mod body;
 mod compare;
 mod dates;
+pub mod earlier;
+mod proof;
 mod remarks;
 mod undo;
 
@@ -47,6 +49,10 @@ const STEP_TICKETS: usize = 10_000;
 const COMPARED_PER_ROW: usize = 100;
 /// The number of tickets that a preview lists.
 const SAMPLE_TICKETS: usize = 10;
+const KEEPS_BARCODE: &str = "This ticket was imported before without this barcode, so printed tickets will not admit until \
+    you undo that import";
+const DOUBLES: &str = "This file was imported before and read in another way, so its tickets would be here twice. Undo that \
+    import first, or choose the same columns";
 
 /// Other parameters are rejected, because a misspelt `check` would issue the tickets.
 #[derive(Deserialize, IntoParams)]
@@ -60,7 +66,8 @@ pub struct ImportQuery {
 /// `POST /api/shows/:id/issue/file`: issues the tickets of a list that were sold elsewhere, for this show or the dates
 /// of its production that the list names. Their barcodes admit at the door. A repeated file adds only what is new, and
 /// voids what it has cancelled. A file with an error changes nothing. One request handles up to 10,000 tickets: repeat it
-/// while `left` is above 0. With `undo`, it takes the file's tickets back in the same way. For the show's staff. Requires cluster version 9.
+/// while `left` is above 0. With `undo`, it takes the file's tickets back in the same way. With `expectedTickets` or
+/// `sampleBarcode`, it imports nothing unless they fit. For the show's staff. Requires cluster version 9.
 #[utoipa::path(
     post, path = "/api/shows/{id}/issue/file", tag = "box office", security(("session" = [])),
     params(ImportQuery, IfMatchParam), request_body = ImportBody,
@@ -88,7 +95,11 @@ pub async fn import_sales(
     limited.bulk_rows(&app, &caller, 0).await?;
     let (dates, run, index) = dates::read_run(&app, id, show).await?;
     let (mut progress, mut step) = if request.is_undo {
-        let files = app.file_workers.run(user, move || [false, true].map(|has_dates| request.file(has_dates))).await?;
+        let files = move || match request.import {
+            Some(file) => (file, None),
+            None => (request.file(false), Some(request.file(true))),
+        };
+        let files = app.file_workers.run(user, files).await?;
         let (progress, batches) = undo::plan(&app, &dates, id, files).await?;
         limited.bulk_rows(&app, &caller, (progress.known + progress.left) / COMPARED_PER_ROW).await?;
         (progress, batches)
@@ -113,11 +124,13 @@ async fn plan(
     app: &App,
     (caller, limited): (&Caller, Limited),
     (dates, run): (&[(ShowId, Show)], Run),
-    request: ImportRequest,
+    mut request: ImportRequest,
     is_check: bool,
 ) -> Result<(ImportProgress, Vec<Batch>), ApiError> {
     let user = Some(caller.signed_in.user);
     let (notify, assigns_seats, source) = (request.notify, request.assigns_seats, request.source.clone());
+    let (is_guided, expected) = (request.is_guided(), request.options.expected_tickets);
+    request.options.may_be_imported = is_guided && dates::have_sales(app, dates).await?;
     let read = move || {
         let list = request.read(&run)?;
         let has_dates = list.columns.iter().any(|(field, _)| *field == Field::Shared(Column::StartsAt));
@@ -130,20 +143,41 @@ async fn plan(
     let mut by_date: Vec<DateSales> = dates.iter().map(none).collect();
     list.sales.drain(..).for_each(|sale| by_date[sale.date].sales.push(sale));
     list.other_reading.drain(..).for_each(|sale| by_date[sale.date].other_reading.push(sale));
+    for (reading, sales) in list.usual_readings.drain(..).enumerate() {
+        by_date.iter_mut().for_each(|date| date.usual_readings.push(Vec::new()));
+        sales.into_iter().for_each(|sale| by_date[sale.date].usual_readings[reading].push(sale));
+    }
     let mut all = Vec::new();
     let is_named = |date: &DateSales| !date.sales.is_empty() || (is_other_sheet && !date.other_reading.is_empty());
     for ((id, show), sales) in dates.iter().zip(by_date).filter(|(_, date)| is_named(date)) {
-        let mut changes = compare(app, (*id, show), sales).await?;
+        let mut changes = compare(app, (*id, show), sales, file).await?;
         list.faults.append(&mut changes.faults);
         all.push((*id, show, changes));
     }
     limited.bulk_rows(app, caller, compared / COMPARED_PER_ROW).await?;
     list.faults.sort_by_key(|fault| fault.line);
-    faults::check(&list.faults, list.unread.as_deref())?;
+    let tickets = list.faults.is_empty().then(|| all.iter().map(|(.., it)| it.new.len() + it.known).sum());
+    let admits = |line: &u64| all.iter().all(|(.., changes)| !changes.lines_without_barcodes.contains(line));
+    let sample = list.sample.map(|found| Some(found?).filter(admits).ok_or_else(|| KEEPS_BARCODE.to_string()));
+    let proof = proof::of(tickets, expected, list.explanations, sample);
+    faults::check(&list.faults, list.unread.as_deref()).map_err(|error| match &proof {
+        Some(proof) => error.member("proof", proof),
+        None => error,
+    })?;
+    if all.iter().any(|(.., changes)| changes.doubles) {
+        if is_guided {
+            return Err(ApiError::conflict("imported_differently", DOUBLES));
+        }
+        list.warnings.insert(0, DOUBLES.into());
+    }
+    if let Some(proof) = &proof {
+        proof::check(proof).or_else(|error| if is_check { Ok(()) } else { Err(error) })?;
+        list.warnings.splice(..0, proof.errors().cloned());
+    }
     check_dates(app, caller, &all, notify).await?;
 
     let columns = list.columns.into_iter().map(|(field, header)| (field.name().to_string(), header)).collect();
-    let progress = ImportProgress { columns, ..describe(&all, list.notes, list.warnings, is_check) };
+    let progress = ImportProgress { columns, proof, ..describe(&all, list.notes, list.warnings, is_check) };
     let file = Some(file).filter(|_| versions::has_import_files(app.cluster_version()));
     let changes: Vec<_> = all.into_iter().filter(|_| !is_check).map(|(id, _, changes)| (id, changes)).collect();
     let commands =

@@ -9,7 +9,8 @@ pub enum Remark {
     /// This and those after it are warnings.
     LeftOutButKnown,
     KeepsSeat,
-    Corrected,
+    OtherEmail,
+    OtherPrice,
     BarcodeNeedsVersion,
     BarcodeNotAdded,
 }
@@ -27,16 +28,21 @@ impl Remark {
             Remark::KeepsSeat => format!(
                 "The ticket of line {line} was imported for another place, and keeps that. Exchange it at the box office"
             ),
-            Remark::Corrected => format!(
-                "The ticket of line {line} was imported with another price or email address, and keeps that. To correct it, \
-                 undo the earlier file first"
+            Remark::OtherEmail => format!(
+                "The ticket of line {line} has another email address here, and keeps that. To change it, open its order and \
+                 choose “Correct the address”"
+            ),
+            Remark::OtherPrice => format!(
+                "The ticket of line {line} was imported with another price, and keeps that. It admits all the same, and the \
+                 price only limits what you can refund"
             ),
             Remark::BarcodeNeedsVersion => format!(
                 "Tickets that were imported without a barcode, as that of line {line}, can get it from cluster version 10"
             ),
             Remark::BarcodeNotAdded => {
                 format!(
-                    "The ticket of line {line} was imported without this barcode, which does not admit. The door finds it by name"
+                    "The ticket of line {line} was imported without this barcode, which does not admit. The door finds it by name. \
+                     To give it the barcode, undo the earlier import first"
                 )
             }
         }

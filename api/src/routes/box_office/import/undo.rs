@@ -25,6 +25,9 @@ const NOTHING: &str = "This file has no tickets here: it was undone already, has
     with other content or on another date. Imports from before cluster version 10 cannot be undone";
 const WAITING: &str =
     "People are on the waiting list, and are offered these places at once. A corrected file may not fit then";
+const EMAILED: &str = "Some of these tickets have an email address. Codes that their buyers got by email or have saved stop \
+    admitting, and nobody is told. So email the new tickets with the next import. For one wrong address, choose “Correct \
+    the address” on its order instead";
 
 enum Found {
     Kept(KeptTicket),
@@ -39,6 +42,7 @@ struct Void {
     number: Option<String>,
     price_minor: u64,
     goes_on_sale: bool,
+    has_email: bool,
 }
 
 fn read(state: &Ledger, show: ShowId, found: FileTicket) -> Result<Option<Found>, StoreError> {
@@ -54,7 +58,15 @@ fn read(state: &Ledger, show: ShowId, found: FileTicket) -> Result<Option<Found>
         None => {
             let price_minor = order.first_line_of(code.ticket).map_or(0, |at| order.lines[at].price_minor);
             let (number, goes_on_sale) = (order.tagged.external_id, !ticket.is_kept_back());
-            return Ok(Some(Found::Void(Void { key, order: code.order, number, price_minor, goes_on_sale })));
+            let has_email = query::personal(state, order.user)?.is_some_and(|buyer| !buyer.email.is_empty());
+            return Ok(Some(Found::Void(Void {
+                key,
+                order: code.order,
+                number,
+                price_minor,
+                goes_on_sale,
+                has_email,
+            })));
         }
     };
     let buyer = query::imported_buyer(state, code.order)?;
@@ -80,21 +92,21 @@ async fn tickets(app: &App, show: ShowId, file: ImportFile) -> Result<Vec<Found>
     }
 }
 
-/// Returns what undoing a file changes, and the commands for that. `files` are its identities without and with dates.
-/// The first reaches only the `own` date, because the same list may be right on another.
+/// Returns what undoing a file changes, and the commands for that. The file has one identity that reaches only the
+/// `own` date, because the same list may be right on another, and one for all dates if it is read with its dates.
 pub async fn plan(
     app: &App,
     dates: &[(ShowId, Show)],
     own: ShowId,
-    files: [ImportFile; 2],
+    (of_own, of_all): (ImportFile, Option<ImportFile>),
 ) -> Result<(ImportProgress, Vec<Batch>), ApiError> {
     let (mut progress, mut batches) = (ImportProgress::default(), Vec::new());
-    let mut has_waiting = false;
+    let (mut has_waiting, mut has_emails) = (false, false);
     for (id, show) in dates {
         let (mut voids, mut known) = (Vec::new(), 0);
-        for file in &files[usize::from(*id != own)..] {
+        for file in (*id == own).then_some(of_own).into_iter().chain(of_all) {
             let earlier = voids.len();
-            for found in tickets(app, *id, *file).await? {
+            for found in tickets(app, *id, file).await? {
                 match found {
                     Found::Void(void) => voids.push(void),
                     Found::Kept(kept) => {
@@ -105,7 +117,7 @@ pub async fn plan(
             }
             batches.extend(voids[earlier..].chunks(BATCH_TICKETS).map(|some| {
                 let keys = some.iter().map(|void| void.key).collect();
-                let command = Command::UndoImport { show: *id, file: *file, keys, tagged: Default::default() };
+                let command = Command::UndoImport { show: *id, file, keys, tagged: Default::default() };
                 Batch { command, size: some.len(), emails: 0 }
             }));
         }
@@ -113,6 +125,7 @@ pub async fn plan(
             let categories = app.read(Consistency::Stale, |state| query::categories(state, show)).await?.value;
             has_waiting |=
                 !voids.is_empty() && categories.iter().any(|(_, it)| it.waiting.iter().any(|count| *count > 0));
+            has_emails |= voids.iter().any(|void| void.has_email);
             let sums = Some(sums(show, &categories, &voids));
             progress.dates.push(ImportedDate { known, cancelled: voids.len(), sums, ..dates::unchanged(*id, show) });
             progress.known += known;
@@ -120,6 +133,7 @@ pub async fn plan(
         }
     }
     progress.notes.extend(progress.dates.is_empty().then(|| NOTHING.to_string()));
+    progress.notes.extend(has_emails.then(|| EMAILED.to_string()));
     progress.notes.extend(has_waiting.then(|| WAITING.to_string()));
     progress.warnings = progress.notes.clone();
     Ok((progress, batches))

@@ -80,6 +80,9 @@ async fn a_half_sold_run_moves_in_sells_out_and_admits_old_and_new_codes() {
     assert_accessible(&browser).await;
     taps.upload("#file", &file, "Or paste lines").await;
     taps.tap("#import-check", "0000001").await;
+    taps.pick("#expectedTickets", "24").await;
+    taps.pick("#sampleBarcode", "0003002").await;
+    taps.tap("#import-answer", "as in your former system").await;
     assert_accessible(&browser).await;
     taps.tap("#import-confirm", "that are here now: 24").await;
     assert_accessible(&browser).await;
@@ -136,28 +139,33 @@ async fn a_half_sold_run_moves_in_sells_out_and_admits_old_and_new_codes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_import_to_the_wrong_date_is_undone_and_repeated_on_the_right_one() {
+async fn a_list_in_an_unknown_language_is_imported_undone_and_repeated_on_the_right_date() {
     let (shop, dir) = (Storefront::open(1).await, TestDir::new());
     let ((ids, _), file) = (shop.half_sold_run().await, dir.path().join("sales.csv"));
-    std::fs::write(&file, "Order,Name,Row,Seat,Scan\n1,Ada King,A,1,AB1001\n2,Bo Lee,A,2,AB1002\n").expect("a file");
+    let list = "Nimi,Rivi,Paikka,Koodi,Tila\nAda,A,1,AB1001,maksettu\nBo,A,2,AB1002,maksettu\nCy,A,3,AB1003,peruttu\n";
+    std::fs::write(&file, list).expect("a file");
     let browser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
     let sold = async |id: &str| shop.as_seller(ApiRequest::get(format!("/api/shows/{id}"))).await["sold"].clone();
     let import = async |id: &str| {
         let mut taps = Taps::from_page(&browser, &format!("/sell/shows/{id}/import")).await;
         taps.upload("#file", &file, "Or paste lines").await;
-        taps.tap("#import-check", "no barcodes").await;
-        browser.run("document.querySelector('details.more').open = true").await;
+        taps.tap("#import-check", "Nothing was imported").await;
+        for (column, field) in ["name", "row", "seat"].into_iter().enumerate() {
+            taps.pick(&format!("[name=column{column}]"), field).await;
+        }
+        taps.pick("#expectedTickets", "2").await;
+        taps.pick("#sampleBarcode", "AB1002").await;
+        taps.tap("#import-answer", "Lines with “peruttu” under “Tila” give no ticket").await;
         assert_accessible(&browser).await;
-        taps.pick("[name=column4]", "barcode").await;
-        browser.click("#import-again").await;
-        browser.wait_until("the barcodes", |words| words.contains("AB1001") && !words.contains("no barcodes")).await;
+        taps.tap("#proposals button", "as in your former system").await;
+        assert_accessible(&browser).await;
         taps.tap("#import-confirm", "that are here now: 2").await;
     };
 
     import(&ids[0]).await;
-    let mut taps = Taps::from_page(&browser, &format!("/sell/shows/{}/import", ids[0])).await;
-    taps.upload("#file", &file, "Or paste lines").await;
-    taps.tap("#undo-check", "2 to be voided").await;
+    let mut taps = Taps::from_page(&browser, &format!("/sell/shows/{}", ids[0])).await;
+    assert_accessible(&browser).await;
+    taps.tap("[name=importId] ~ button", "2 to be voided").await;
     assert_accessible(&browser).await;
     taps.tap("#import-confirm", "The import is undone").await;
     import(&ids[1]).await;

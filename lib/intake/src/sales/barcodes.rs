@@ -1,0 +1,92 @@
+//! The barcodes in a cell, and the search for the one that the user has scanned.
+
+use std::collections::HashSet;
+
+use super::fields::Field;
+use super::header::{BARCODE_CHARS, Header};
+use super::sale::Sale;
+use super::selection::value;
+use crate::file::{Cell, Row, cells};
+
+/// The number of lines by which columns with the same barcode are compared.
+const COMPARED_LINES: usize = 1_000;
+
+/// Returns the number of an order or a barcode, with the leading zeros that a workbook displays.
+pub(super) fn code(cell: &Cell) -> &str {
+    let text = match cell {
+        Cell::Formatted(it) if it.is_exact && it.unit.is_empty() => it.displayed.as_deref().unwrap_or(&it.number),
+        cell => cell.text(),
+    };
+    let text = cells::number(cells::unguarded(text.trim())).trim();
+    // Exporters write whole numbers so.
+    text.strip_suffix(".0").filter(|whole| whole.bytes().all(|byte| byte.is_ascii_digit())).unwrap_or(text)
+}
+
+/// Returns the barcodes of a cell that lists several.
+pub(super) fn listed(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|character: char| character.is_whitespace() || ",;|".contains(character)).filter(|it| !it.is_empty())
+}
+
+fn has(cell: &Cell, sample: &str) -> bool {
+    let is_shorter = !matches!(cell, Cell::Formatted(_)) && cell.text().len() < sample.len();
+    !is_shorter && {
+        let text = code(cell);
+        text == sample
+            || (text.len() > sample.len()
+                && text.contains(sample)
+                && is_list(text)
+                && listed(text).any(|it| it == sample))
+    }
+}
+
+/// Returns whether a text can be several barcodes. Those of one system differ little in length.
+fn is_list(text: &str) -> bool {
+    let lengths = || listed(text).map(str::len);
+    let (shortest, longest) = (lengths().min().unwrap_or(0), lengths().max().unwrap_or(0));
+    lengths().count() > 1 && BARCODE_CHARS.contains(&shortest) && longest - shortest <= 2
+}
+
+pub(super) fn is_in(rows: &[Row], sample: &str) -> bool {
+    rows.iter().any(|row| row.cells.iter().any(|cell| has(cell, sample)))
+}
+
+/// Returns the column that has a barcode, and the field as which it must be read. Of several, the one with most
+/// different values wins, because an order can have the number of its first ticket.
+pub(super) fn column_of(header: &Header, rows: &[Row], sample: &str) -> Option<(usize, Field)> {
+    let columns = (0..header.0.len()).filter(|at| rows.iter().any(|row| has(row.cell(*at), sample)));
+    let rank = |at: &usize| {
+        let values: HashSet<&str> = rows.iter().take(COMPARED_LINES).map(|row| value(row, *at)).collect();
+        let field = header.0[*at].1;
+        (values.len(), field.is_some_and(|field| field.family() == Field::Barcode), field.is_none())
+    };
+    let at = columns.rev().max_by_key(rank)?;
+    let is_several = |row: &Row| row.cell(at).text().len() > 2 * sample.len() - 1 && is_list(code(row.cell(at)));
+    let has_lists = listed(sample).count() == 1 && rows.iter().any(is_several);
+    Some((at, if has_lists { Field::Barcodes } else { Field::Barcode }))
+}
+
+/// Returns the line of the valid ticket with a barcode, or says why there is none.
+pub(super) fn check(header: &Header, rows: &[Row], sales: &[Sale], sample: &str) -> Result<u64, String> {
+    let found = sales.iter().filter(|sale| sale.barcode.as_deref() == Some(sample)).max_by_key(|sale| sale.is_valid());
+    let no_ticket = |line| format!("Line {line} has this barcode, but gives no ticket, so that ticket will not admit");
+    if let Some(sale) = found {
+        return if sale.is_valid() { Ok(sale.line) } else { Err(no_ticket(sale.line)) };
+    }
+    let read = [Field::Barcode, Field::Barcodes].into_iter().filter_map(|field| header.at(field));
+    if let Some(row) = read.filter_map(|at| rows.iter().find(|row| has(row.cell(at), sample))).next() {
+        return Err(no_ticket(row.line));
+    }
+    if let Some((at, _)) = column_of(header, rows, sample) {
+        let column = header.reference(at);
+        return Err(format!(
+            "“{column}” has this barcode, but is not read as barcodes, so printed tickets will not admit"
+        ));
+    }
+    let digits = sample.trim_start_matches('0');
+    let is_like = |cell: &&Cell| code(cell).trim_start_matches('0').eq_ignore_ascii_case(digits);
+    let like =
+        rows.iter().filter(|_| !digits.is_empty()).find_map(|row| Some((row.line, row.cells.iter().find(is_like)?)));
+    let hint =
+        like.map(|(line, cell)| format!(". Line {line} has “{}”, with other capitals or leading zeros", code(cell)));
+    Err(format!("No column has this barcode, so printed tickets will not admit{}", hint.unwrap_or_default()))
+}
