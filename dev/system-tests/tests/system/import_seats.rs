@@ -141,3 +141,20 @@ async fn an_interrupted_plan_is_resumed() {
 async fn an_interrupted_stadium_is_resumed() {
     interrupt_and_resume(80).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_list_of_sales_with_another_number_of_tickets_fails_and_names_the_flags_that_fit() {
+    let seller = Seller::new().await;
+    let show = seller.draft().await;
+    let floor = json!({"name": "Floor", "price": 5, "capacity": 9});
+    seller.send(ApiRequest::post(format!("/api/shows/{show}/categories"), floor), 201).await;
+    let list = "Koodi,Tila\nK1001,maksettu\nK1002,maksettu\nK1003,peruttu\n";
+    let asked = ["--show", &show, "--sold", "--expected-tickets", "2", "--sample-barcode", "K1002"];
+    let rejected = seller.import(list, &asked);
+    let output = text(&rejected.stderr);
+    assert!(!rejected.status.success() && output.contains("--state 'peruttu=cancelled'"), "{output}");
+    assert_eq!(seller.free(&show).await, 9);
+    let states = ["--column", "status=Tila", "--state", "maksettu=paid", "--state", "peruttu=cancelled"];
+    assert!(seller.import(list, &[&asked[..], &states].concat()).status.success());
+    assert_eq!(seller.free(&show).await, 7);
+}

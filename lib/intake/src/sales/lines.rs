@@ -241,7 +241,7 @@ impl<'a> Reader<'a> {
 
     /// Returns the line's number of tickets, if it has one that can be read.
     fn quantity(&self, row: &Row) -> Option<usize> {
-        let count = |cell: &Cell| doubts::quantity(&cells::place(cells::unguarded(cell.text())));
+        let count = |cell: &Cell| doubts::quantity(cells::place(cells::unguarded(cell.text())).trim_end_matches(",00"));
         let own = cells::of(row, &self.columns, Column::Quantity).map(count);
         if self.header.at(Field::MoreTickets).is_none() {
             return own?;

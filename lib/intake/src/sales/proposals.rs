@@ -19,6 +19,8 @@ const QUANTITIES_MAX: usize = 6;
 /// The most proposals, and the most for one column with one way to count.
 const PROPOSALS_MAX: usize = 5;
 const PER_COLUMN_MAX: usize = 2;
+/// Proposals that cost more than this above the likeliest are not made.
+const COST_SPREAD_MAX: usize = 2;
 const QUANTITY: Field = Field::Shared(Column::Quantity);
 
 /// Choices to add to the [`Options`], with which a list has the expected number of tickets.
@@ -156,8 +158,12 @@ impl Groups {
                 break;
             }
         }
-        // Names and numbers differ on most lines.
-        if texts.len() > WORDS_MAX || (field.is_none() && 2 * texts.len() > lines.len() + 3) {
+        // Names differ on most lines, and days, prices and numbers are no states.
+        let has_number = |text: &&str| text.bytes().filter(u8::is_ascii_digit).count() > 1;
+        let is_other = 2 * texts.len() > lines.len() + 1 || texts.iter().any(has_number);
+        let is_telling =
+            field.is_some() || status::is_header(name) || texts.iter().any(|it| status::usual(it, "").is_some());
+        if texts.len() > WORDS_MAX || (is_other && !is_telling) {
             of_line = lines.iter().map(|(line, _)| usize::from(!value(line.row, at).is_empty())).collect();
             texts = if of_line.contains(&0) { vec!["", OTHER_WORDS] } else { return None };
         }
@@ -205,8 +211,7 @@ impl Groups {
             _ => format!("Lines with {} under {title} give no ticket, and those with {kept} are valid.", named(true)),
         };
         let is_telling = is_read || status::is_header(&column) || self.words.iter().any(|(_, usual)| usual.is_some());
-        let has_numbers = self.words.iter().any(|(word, _)| word.len() > 1 && word.contains(char::is_numeric));
-        let cost = if is_telling { 1 } else { 3 + 2 * usize::from(has_numbers) } + ended.len().saturating_sub(2);
+        let cost = if is_telling { 1 } else { 3 } + ended.len().saturating_sub(2);
         let mut proposal = Proposal::new(cost, text);
         if !self.is_status {
             proposal.leave_out.push((column, ended.iter().map(|group| self.words[*group].0.clone()).collect()));
@@ -254,17 +259,20 @@ fn search(header: &Header, lines: &[Counted], options: &Options, expected: usize
 pub(super) fn explain(header: &Header, lines: &[Counted], options: &Options, expected: usize) -> Explanations {
     let mut found = search(header, lines, options, expected);
     let filled = |(line, _): &Counted| line.row.cells.iter().filter(|cell| !cell.is_empty()).count();
-    if let [.., above, last] = lines
-        && 3 * filled(last) <= 2 * filled(above)
+    if let [above @ .., last] = lines
+        && !last.0.is_of_cancelled_order
+        && above.iter().map(filled).min().is_some_and(|fewest| 3 * filled(last) <= 2 * fewest)
     {
         let line = last.0.row.line;
         let text = format!("Line {line} is a sum or a note, and no ticket.");
         let without = Proposal { left_out_lines: vec![line], ..Proposal::new(0, text) };
-        let others = search(header, &lines[..lines.len() - 1], options, expected).proposals;
+        let others = search(header, above, options, expected).proposals;
         found.proposals.splice(..0, others.into_iter().map(|proposal| proposal.and(&without)));
     }
     found.proposals.retain(|proposal| !proposal.text.is_empty());
     found.proposals.sort_by_key(|proposal| proposal.cost);
+    let best = found.proposals.first().map_or(0, |proposal| proposal.cost);
+    found.proposals.retain(|proposal| proposal.cost <= best + COST_SPREAD_MAX);
     found.proposals.truncate(PROPOSALS_MAX);
     found
 }

@@ -30,7 +30,8 @@ fn proposals(file: &str, options: &Options, expected: usize) -> Vec<String> {
 
 #[test]
 fn the_user_says_what_states_mean() {
-    let file = b"order,name,status\n1,Ada,Zaplaceno\n1,,\n2,Bo,pending\n3,Cy,Zruseno\n3,,\n4,Di,Refunded\n";
+    let file =
+        b"order,name,status,qty\n1,Ada,Zaplaceno,1\n1,,,1\n2,Bo,pending,1\n3,Cy,Zruseno,1\n3,,,1\n4,Di,Refunded,1\n";
     assert_eq!(read_with(file, &Options::default()).faults.len(), 2);
     let states =
         [("ZAPLACENO", Status::Valid), ("pending", Status::Waiting), ("*", Status::Cancelled), ("", Status::OfOrder)];
@@ -42,8 +43,7 @@ fn the_user_says_what_states_mean() {
 
 #[test]
 fn a_line_that_is_left_out_has_no_faults() {
-    let file =
-        b"name,event,email,category\nAda,Hamlet,,Stani\nBo,Medea,none of that,Stani\nCy,Hamlet,,Parkovani\nCelkem,,,\n";
+    let file = b"name,event,email,category\nAda,Hamlet,,Stani\nBo,Medea,,#REF!\nCy,Hamlet,,Parkovani\nCelkem,,,\n";
     let options = Options {
         leave_out: vec![("event".into(), vec!["medea".into()]), ("#4".into(), vec!["Parkovani".into()])],
         left_out_lines: vec![5],
@@ -68,7 +68,11 @@ fn the_expected_number_leads_to_the_columns_that_give_it() {
         ("Nimi;Peruttu\nAda;\nBo;1.2.2035\nCy;2.2.2035\nDi;3.2.2035\nEd;4.2.2035\n", 1, "any value under “Peruttu”"),
         ("Nimi;status;Tuote\nAda;paid;Lippu\nBo;paid;Paita\nCy;paid;Lippu\n", 2, "“Paita” under “Tuote”"),
         ("Nimi;status\nAda;maksettu\nBo;maksettu\n", 2, "Lines with “maksettu” under “status” are valid"),
-        ("order;Nimi;status\n1;Ada;paid\n1;;\n2;Bo;refunded\n2;;\n", 2, "without a status has that of its order"),
+        (
+            "order;Nimi;status;qty\n1;Ada;paid;1\n1;;;1\n2;Bo;refunded;1\n2;;;1\n",
+            2,
+            "without a status has that of its order",
+        ),
     ] {
         let found = proposals(file, &options, expected);
         assert!(found.first().is_some_and(|text| text.contains(words)), "{words}: {found:?}");

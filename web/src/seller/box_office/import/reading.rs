@@ -141,7 +141,7 @@ fn meanings(field: Option<Field>, header: &str, word: &str, categories: &Categor
             let named =
                 categories.iter().find(|(_, name)| categories.len() == 1 || normalised(name) == normalised(word));
             let all = categories.iter().map(|it| pair(if named == Some(it) { "" } else { &it.0 }, &it.1));
-            let usual = named.is_none().then(|| pair("", "By its seat or price name"));
+            let usual = named.is_none().then(|| pair("", "Not chosen"));
             usual.into_iter().chain(all).chain([pair(LEAVE_OUT, "No ticket: leave out")]).collect()
         }
         _ => vec![pair("", "Import"), pair(LEAVE_OUT, "Leave out")],
