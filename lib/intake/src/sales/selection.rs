@@ -101,11 +101,15 @@ pub(super) fn select<'r>(header: &Header, rows: &[&'r Row], options: &Options) -
         "" => Ok(Status::Valid),
         text => or_said(text, status::read_cancelled(&word(text))),
     };
-    let mut filters = Vec::new();
+    // Several texts can name one column, which is read once.
+    let mut left_out: HashMap<usize, Vec<&String>> = HashMap::new();
     for (column, words) in &options.leave_out {
-        let at = header.position(column).ok_or_else(|| Header::no_column(column))?;
-        filters.push((Cached::new(Some(at)), Words::new(words.iter().map(|word| (word, ())))));
+        left_out.entry(header.position(column).ok_or_else(|| Header::no_column(column))?).or_default().extend(words);
     }
+    let filter = |(at, words): (usize, Vec<&String>)| {
+        (Cached::new(Some(at)), Words::new(words.into_iter().map(|word| (word, ()))))
+    };
+    let mut filters: Vec<_> = left_out.into_iter().map(filter).collect();
     let mut lines = Vec::with_capacity(rows.len());
     for row in rows {
         let is_left_out =
