@@ -402,6 +402,19 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn a_cluster_stays_given_up_when_the_one_that_was_kept_is_given_up_too() {
+        let (_dir, store) = empty_store().await;
+        put(&store, A, 0, 10, &[]).await;
+        for cluster in [B, C] {
+            put(&store, cluster, restore(&store, A, cluster).await, 11, &[]).await;
+        }
+        given_up::record(&store, &[A, B], C).await.unwrap();
+        given_up::record(&store, &[C], A).await.unwrap();
+        assert_eq!(Catalog::read(&store).await.unwrap().heads(), [A]);
+        assert_eq!(successor(&store, A).await, None);
+    }
+
+    #[tokio::test]
     async fn two_restores_of_one_cluster_supersede_only_that_one() {
         let (_dir, store) = empty_store().await;
         put(&store, A, 0, 10, &[]).await;

@@ -4,6 +4,8 @@
 //! parent, or has chosen one of two restores. Removing the other cluster's backups would, but that cannot be undone.
 //! The [catalog](super::catalog::Catalog::given_up_for) decides whether a record still holds.
 
+use std::collections::BTreeSet;
+
 use super::store::Store;
 use crate::failure::Failure;
 
@@ -30,15 +32,21 @@ pub async fn read(store: &Store) -> Result<Vec<GivenUp>, Failure> {
     Ok(records.collect())
 }
 
-/// Records that `kept` goes on, and the `others` do not. This replaces earlier records about any of them.
+/// Records that `kept` goes on, and the `others` do not, nor the clusters that were given up for one of them. This
+/// replaces earlier records about any of those.
 pub async fn record(store: &Store, others: &[&str], kept: &str) -> Result<(), Failure> {
-    for earlier in read(store).await? {
-        if earlier.cluster == kept || others.contains(&earlier.cluster.as_str()) {
-            store.remove(&path(&earlier.cluster, &earlier.kept)).await?;
-        }
+    let earlier = read(store).await?;
+    let heirless = earlier.iter().filter(|record| others.contains(&record.kept.as_str()));
+    let mut given_up: BTreeSet<&str> = heirless.map(|record| record.cluster.as_str()).collect();
+    given_up.extend(others);
+    given_up.remove(kept);
+    for cluster in &given_up {
+        store.put(&path(cluster, kept), b"{}".to_vec()).await?;
     }
-    for other in others {
-        store.put(&path(other, kept), b"{}".to_vec()).await?;
+    let is_replaced =
+        |old: &&GivenUp| old.cluster == kept || given_up.contains(old.cluster.as_str()) && old.kept != kept;
+    for old in earlier.iter().filter(is_replaced) {
+        store.remove(&path(&old.cluster, &old.kept)).await?;
     }
     Ok(())
 }

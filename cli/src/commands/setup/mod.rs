@@ -96,6 +96,8 @@ enum SetupCommand {
     Alone(EmptyingArgs),
     /// Go back to the ledger that a restore or `join` has moved aside, with its keys and settings
     Undo,
+    /// Return to the restored ledger that `undo` has moved aside
+    Redo,
     /// Renew the certificates that are due; a timer runs this
     Renew,
 }
@@ -127,7 +129,8 @@ pub async fn run(args: SetupArgs) -> Result<(), Failure> {
         Some(SetupCommand::Join { invitation }) => invitation::join(run, invitation).await,
         Some(SetupCommand::Admit(how)) => resize::admit(run, how.abandon_events).await,
         Some(SetupCommand::Alone(how)) => resize::alone(run, how.abandon_events).await,
-        Some(SetupCommand::Undo) => undo::undo(run).await,
+        Some(SetupCommand::Undo) => undo::undo(run, false).await,
+        Some(SetupCommand::Redo) => undo::undo(run, true).await,
         Some(SetupCommand::Renew) => update::renew(run).await,
     }
 }

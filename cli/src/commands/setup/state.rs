@@ -85,6 +85,8 @@ pub struct Former {
     /// `None`: it was set up by hand.
     pub machines: Option<Machines>,
     pub registered: BTreeMap<String, String>,
+    /// Whether `undo` has moved it aside, so that `redo` puts it back.
+    pub is_undone: bool,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]

@@ -1,6 +1,7 @@
 //! `holdfast setup undo`: puts back the ledger that a restore or `join` has moved aside, with its keys and settings.
 //!
-//! The present ledger is moved aside in turn. If it has been open for sales, another `undo` puts it back.
+//! The present ledger is moved aside in turn. If it has been open for sales, `redo` puts it back. That is a command of its
+//! own, so that a repeated `undo` changes nothing.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -28,13 +29,14 @@ pub fn record(run: &Run) -> Result<Option<Former>, Failure> {
         copies.insert(paths::SHOP_FILE.into(), host::keep_copy_as(settings, paths::SHOP_FILE)?);
     }
     let (machines, registered) = (run.state.machines.clone(), run.state.registered.clone());
-    Ok(Some(Former { ledger, moved_ms: now_ms(), copies, machines, registered }))
+    Ok(Some(Former { ledger, moved_ms: now_ms(), copies, machines, registered, is_undone: false }))
 }
 
 /// Names the way back, if there is a ledger to go back to.
 pub fn announce(run: &Run) {
     if let Some(former) = &run.state.former {
-        say!("`holdfast setup undo` goes back to the ledger in {}, with its keys and settings.", former.ledger);
+        let command = if former.is_undone { "redo" } else { "undo" };
+        say!("`holdfast setup {command}` goes back to the ledger in {}, with its keys and settings.", former.ledger);
     }
 }
 
@@ -65,10 +67,16 @@ impl Former {
     }
 }
 
-/// Goes back, or finishes that.
-pub async fn undo(run: &mut Run) -> Result<(), Failure> {
+/// Goes back, or finishes that. With `is_redo`, it goes back to a ledger that `undo` has moved aside.
+pub async fn undo(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
     if run.state.task != Some(Task::Undo) {
-        begin(run).await?;
+        let is_restored = run.state.is_restored || run.state.task == Some(Task::Restore);
+        if !run.state.former.as_ref().map_or(is_restored && !is_redo, |former| former.is_undone == is_redo) {
+            say!("There is nothing to {}.", if is_redo { "redo" } else { "undo" });
+            announce(run);
+            return Ok(());
+        }
+        begin(run, is_redo).await?;
     }
     let returning = run.state.returning.clone();
     let former_cluster = returning.as_ref().and_then(|former| host::cluster_in(former.directory()));
@@ -122,15 +130,12 @@ fn needs_store(former: Option<&Former>) -> Result<bool, Failure> {
 }
 
 /// Checks that there is a way back, asks, and records the task.
-async fn begin(run: &mut Run) -> Result<(), Failure> {
+async fn begin(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
     let is_unfinished = matches!(run.state.task, Some(Task::Restore | Task::Join));
     if !is_unfinished {
         run.check_idle()?;
     }
     let former = run.state.former.clone();
-    if former.is_none() && run.state.task != Some(Task::Restore) && !run.state.is_restored {
-        return Err(refused("there is nothing to undo: no restore and no `join` has replaced a ledger here"));
-    }
     let present = host::cluster_in(paths::DATA);
     if !is_unfinished && present.is_some() && !run.machines()?.is_lone() {
         return Err(refused("this machine is one of three: first run `holdfast setup alone`"));
@@ -149,11 +154,12 @@ async fn begin(run: &mut Run) -> Result<(), Failure> {
         );
     }
     run.confirm("No other restore of this shop may be running. Go back?")?;
-    run.state.former = if is_unfinished || present.is_none() { None } else { record(run)? };
+    let left = if is_unfinished || present.is_none() { None } else { record(run)? };
+    run.state.former = left.map(|left| Former { is_undone: !is_redo, ..left });
     run.state.returning = former;
     run.state.invited = None;
     run.state.is_open = false;
-    run.state.is_restored = false;
+    run.state.is_restored = is_redo;
     run.begin(Task::Undo)
 }
 

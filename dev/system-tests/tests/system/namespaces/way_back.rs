@@ -9,7 +9,7 @@ const NEW: &str = "holdfast setup --from /desk/shop.toml --new\nsell_a_ticket; t
 async fn a_wrong_file_or_restore_is_undone() {
     let test = "namespaces::way_back::a_wrong_file_or_restore_is_undone";
     let Some((servers, guides)) = Servers::start(test).await else { return };
-    servers.on(FIRST, &format!("{}{NEW}fails_with 'nothing to undo' {}", guides.install, guides.undo));
+    servers.on(FIRST, &format!("{}{NEW}holdfast setup undo | grep 'nothing to undo'", guides.install));
     servers.on(FIRST, "keeps_the_former_settings; reports_its_public_certificate");
     servers.on(FIRST, "note_the_time; buy first; stop_the_shop; changes_nothing_for_a_wrong_restore");
     servers.on(FIRST, &format!("begins_a_restore_again\n{}is_the_former_cluster", guides.undo));
@@ -23,7 +23,8 @@ async fn a_wrong_file_or_restore_is_undone() {
     servers.on(FIRST, &format!("KILLS=25 {}is_the_former_cluster", guides.undo));
     servers.on(FIRST, "systemctl restart holdfast; serves_the_whole_shop; keeps_its_secrets");
     servers.visit("buy after-finished; nothing_is_lost");
-    servers.on(FIRST, &format!("{0}fails_with '' is_the_former_cluster\n{0}is_the_former_cluster", guides.undo));
+    servers.on(FIRST, "holdfast setup redo --yes; fails_with '' is_the_former_cluster");
+    servers.on(FIRST, "holdfast setup undo --yes; is_the_former_cluster");
 
     servers.on(FIRST, &format!("is_removed_and_purged\n{}holdfast setup --from /desk/shop.toml", guides.install));
     servers.on(FIRST, "is_the_former_cluster; serves_the_whole_shop");
