@@ -7,7 +7,7 @@ use icu_normalizer::ComposingNormalizerBorrowed;
 /// Returns the form in which a string is stored and compared: Unicode NFC, with one space between words. Formatting
 /// characters are removed. A string without visible characters becomes empty.
 pub fn tidy(text: &str) -> String {
-    if text.bytes().all(|byte| byte.is_ascii_graphic()) {
+    if text.split(' ').all(|word| !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_graphic())) {
         return text.to_string();
     }
     let seen: String = text.chars().filter(|character| !is_hidden(*character)).map(blank).collect();

@@ -88,6 +88,9 @@ pub(super) fn read(
         share_order_totals(&mut list.sales);
     }
     reader.check_event(&lines, &mut list);
+    if options.is_only_for_keys {
+        return Ok(list);
+    }
     let is_proven = options.expected_tickets == Some(counted.iter().map(|(_, tickets)| tickets).sum());
     if let Some(expected) = options.expected_tickets.filter(|_| !is_proven || lines.iter().any(|it| it.status.is_err()))
     {

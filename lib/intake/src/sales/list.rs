@@ -83,7 +83,7 @@ fn read_editions(
 
 /// Returns the tickets as they are read without the user's choices, where that gives other keys than the `known` headers.
 fn usual_readings(sheet: &Sheet, mut known: Vec<Header>, run: &Run, options: &Options) -> Vec<Vec<Sale>> {
-    let options = Options { order: options.order, mark: options.mark, ..Options::default() };
+    let options = Options { order: options.order, mark: options.mark, is_only_for_keys: true, ..Options::default() };
     let mut readings = Vec::new();
     for edition in [Edition::Current, Edition::First] {
         let Ok(table) = Header::find(&sheet.rows, &[], None, edition) else { continue };

@@ -36,6 +36,8 @@ pub struct Options {
     pub sample_barcode: Option<String>,
     /// The file may have been imported without these choices, so it is read in that way too.
     pub may_be_imported: bool,
+    /// Only the tickets are needed, without notes and warnings.
+    pub is_only_for_keys: bool,
 }
 
 /// The production for which a list is read.

@@ -169,7 +169,7 @@ impl ImportBody<'_> {
                 "Must be a whole number",
             ),
             sample_barcode: errors.optional(self.sample_barcode, filled, "sampleBarcode", "Must be a non-empty string"),
-            may_be_imported: false,
+            ..Options::default()
         }
     }
 
