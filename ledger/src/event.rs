@@ -117,6 +117,13 @@ pub enum More {
         shows: Vec<Option<ShowId>>,
         more: Box<More>,
     },
+    /// The fields of `Refund`, for a refund that moves no money. Since version 11 of the cluster.
+    RefundWithoutMoney {
+        channel: crate::entities::RefundChannel,
+        /// Whether it cancels an invoice that was never paid.
+        is_unpaid: bool,
+        undoes_import: bool,
+    },
 }
 
 /// What has happened to a user's payouts, or to a ticket that its seller sends.

@@ -221,8 +221,12 @@ pub const PRICE_CODE_CHARS_MAX: usize = 40;
 pub const DISCOUNT_NAME_CHARS_MAX: usize = 60;
 /// The number of codes of one discount.
 pub const CODES_PER_DISCOUNT_MAX: usize = 1_000;
-/// The number of codes of all discounts of one organiser.
+/// The number of codes of all discounts of one organiser, including those that have ended.
 pub const CODES_PER_ORGANISER_MAX: usize = 20_000;
+/// The same for an organiser whom an operator has approved, from version 11.
+pub const CODES_PER_APPROVED_ORGANISER_MAX: usize = 1_000_000;
+/// The number of discounts of one organiser, including those that have ended.
+pub const DISCOUNTS_PER_ORGANISER_MAX: usize = 20_000;
 /// The number of categories that one order by quantity mixes.
 pub const PARTIES_PER_ORDER_MAX: usize = 10;
 /// The capacity of a standing category.

@@ -288,6 +288,8 @@ pub enum Bound {
     HiddenQuestions,
     /// The codes of an organiser's discounts.
     DiscountCodes,
+    /// An organiser's discounts.
+    Discounts,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).

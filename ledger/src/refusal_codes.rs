@@ -293,7 +293,8 @@ refusal_codes! {
     Discount(DiscountRefusal::CodeExists { .. }) => "code_exists", "One of the organiser's discounts has this code";
     Discount(DiscountRefusal::TotalTooSmall { .. }) => "price_too_small",
         "The price is below the minimum that cards can be charged";
-    TooMany { what: Bound::DiscountCodes, .. } => "too_many_codes", "The organiser would have more than `max` codes";
+    TooMany { what: Bound::DiscountCodes, .. } => "too_many_codes", "The organiser would have more than `max` codes, including ended ones";
+    TooMany { what: Bound::Discounts, .. } => "too_many_discounts", "The organiser has `max` discounts, including ended ones";
     TooMany { what: Bound::HiddenQuestions, .. } => "too_many_questions",
         "The show keeps `max` removed questions for their answers, and can lose no further one";
     Answer(AnswerRefusal::Required { .. }) => "answers_required",

@@ -277,6 +277,20 @@ features! {
     /// A node reads the problems about lost events, the public certificate and replaced machines. This depends on its
     /// build, not on the cluster.
     LossProblems = 11,
+    /// Staff refund an issued order on all its dates.
+    WholeIssuedRefunds = 11,
+    /// An approved organiser may have more codes of discounts.
+    ApprovedCodes = 11,
+    /// The event of a refund says that it cancels an unpaid invoice, or undoes an import.
+    RefundsWithoutMoney = 11,
+    /// An issued order has an event when the codes of its tickets are replaced.
+    ReplacedCodeEvents = 11,
+    /// A change of all dates can say that the start of one date's sale has only followed that date.
+    FollowingSales = 11,
+    /// The cursor of an organiser's events names its shop.
+    ShopCursors = 11,
+    /// An idempotency key covers a body regardless of the order of its fields.
+    SortedBodies = 11,
 }
 
 impl Feature {

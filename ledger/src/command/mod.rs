@@ -1066,7 +1066,8 @@ pub enum Command {
         order: OrderId,
         tagged: NoFields,
     },
-    /// Refunds a seller's loose tickets in an order. Actor: the seller.
+    /// Refunds a seller's loose tickets in an order, or an issued order on all its dates. Actor: the seller, or staff
+    /// who may refund.
     RefundSale {
         order: OrderId,
         part: RefundPart,

@@ -50,5 +50,7 @@ tagged_fields! {
         4 => overwrites: (), since Feature::ApiVersions.since();
         /// The questions that buyers get from now on.
         5 => questions: Vec<Question>, since Feature::Questions.since();
+        /// The new start of the sale has only followed the show's start, so the other dates keep theirs.
+        6 => sale_has_followed: (), since Feature::FollowingSales.since();
     }
 }

@@ -436,9 +436,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             payouts::record_report::run(entry, caller, *provider, report)
         }
         Command::MarkSent { order, .. } => payouts::mark_sent::run(entry, caller, *order),
-        Command::RefundSale { order, part, .. } => {
-            box_office::refund_show_order::loose(entry, caller, (None, *order), part)
-        }
+        Command::RefundSale { order, part, .. } => box_office::refund_show_order::sale(entry, caller, *order, part),
         Command::ListTaggedTicket { new, timing, tagged } => {
             tickets::create_tickets::run_one(entry, caller, new, timing, tagged)
         }

@@ -3,6 +3,7 @@
 use super::Scan;
 use crate::entities::{CodeId, Discount, Holding, Order, Ticket};
 use crate::id::{DiscountId, ID_BYTES, OrderId, TicketId, UserId};
+use crate::limits::DISCOUNTS_PER_ORGANISER_MAX;
 use crate::query;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
@@ -39,9 +40,15 @@ impl<S: Read> Scan<'_, S> {
         let uses = std::mem::take(&mut self.code_uses);
         let codes = std::mem::take(&mut self.code_counts);
         self.holds(uses.is_empty(), || format!("tickets have codes that their seller lacks: {uses:?}"));
-        codes
-            .iter()
-            .try_for_each(|(organiser, count)| self.index(Table::DiscountCodeCounts, organiser.as_bytes(), count))
+        for (organiser, count) in codes {
+            self.index(Table::DiscountCodeCounts, organiser.as_bytes(), &count)?;
+            if count as usize > DISCOUNTS_PER_ORGANISER_MAX {
+                let all = self.state.ids_under(Table::Discounts, organiser.as_bytes(), count as usize)?.len();
+                self.holds(all <= DISCOUNTS_PER_ORGANISER_MAX, || format!("{organiser} has {all} discounts"));
+                self.index(Table::DiscountCodeCounts, &keys::discount_count(organiser), &(all as u32))?;
+            }
+        }
+        Ok(())
     }
 
     fn check_discount(&mut self, key: &[u8], discount: &Discount) -> Result<(), StoreError> {

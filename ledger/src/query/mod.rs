@@ -54,8 +54,8 @@ mod visitors;
 
 pub use crate::entry::questions::slots::Slot;
 pub use accounts::{
-    api_key, api_keys_of_user, bootstrap, is_remembered, personal, request, session, sessions_of_user, user,
-    user_by_email,
+    api_key, api_keys_of_user, bootstrap, is_remembered, is_same_request, personal, request, session, sessions_of_user,
+    user, user_by_email,
 };
 pub use after_sale::{admission, refund_request, refund_requests_open};
 pub use answers::{AnsweredSlot, TicketQuestions, answered_slots, answers_of};

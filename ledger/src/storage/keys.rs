@@ -178,6 +178,11 @@ pub(crate) fn discounts_of(organiser: UserId, production: Option<crate::id::Prod
     pair(organiser.0, production.unwrap_or_default().0)
 }
 
+/// Returns the key of the number of an organiser's discounts.
+pub(crate) fn discount_count(organiser: UserId) -> Vec<u8> {
+    [&organiser.as_bytes()[..], &[0]].concat()
+}
+
 pub(crate) fn discount_by_production(
     organiser: UserId,
     id: crate::id::DiscountId,

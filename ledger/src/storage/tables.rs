@@ -302,7 +302,8 @@ tables! {
     DiscountsByCode = 172,
     /// organiser, production or zeros, end, discount → `()`.
     DiscountsByProduction = 173,
-    /// organiser → the number of their discounts' codes.
+    /// organiser → the number of their discounts' codes. Since version 11, also organiser, 0 → the number of their
+    /// discounts, once the codes are more than [`DISCOUNTS_PER_ORGANISER_MAX`](crate::limits::DISCOUNTS_PER_ORGANISER_MAX).
     DiscountCodeCounts = 174,
     /// user, order, seller → the customer on that seller's receipts. Erased with `Personal`.
     ReceiptCustomers = 175,

@@ -166,7 +166,10 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Categories => (StatusCode::CONFLICT, "The show has too many categories"),
         Bound::Seats => (StatusCode::CONFLICT, "The show has too many seats"),
         Bound::Sections => (StatusCode::CONFLICT, "The show has too many sections"),
-        Bound::DiscountCodes => (StatusCode::CONFLICT, "You would have too many discount codes"),
+        Bound::DiscountCodes => {
+            (StatusCode::CONFLICT, "You would have too many discount codes; those that have ended count too")
+        }
+        Bound::Discounts => (StatusCode::CONFLICT, "You have too many discounts; those that have ended count too"),
         Bound::Gates => (StatusCode::CONFLICT, "The show has too many gates"),
         Bound::Undos => (StatusCode::CONFLICT, "The scans of this ticket were undone too often"),
         Bound::Moves => (StatusCode::CONFLICT, "The show was moved too often"),

@@ -8,7 +8,7 @@
 //! Below version 8, all that the buyer has gets the address. So they must be a guest who has nothing but orders of this
 //! organiser. Since version 9, the same holds for a first address, because staff confirm the orders of guests without one.
 //!
-//! Stories: "staff correct an address", "an address belongs to an order".
+//! Stories: "staff correct an address", "an address belongs to an order", "a server hears what staff do".
 
 use crate::commands::accounts::{set_guest_email, set_order_email};
 use crate::entities::{Order, Permission, Personal};

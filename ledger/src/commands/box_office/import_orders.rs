@@ -164,7 +164,7 @@ fn check_stock<S: Write>(
 fn void<S: Write>(entry: &mut Entry<S>, id: TicketId, order: OrderId, staff: UserId) -> Result<(), StoreError> {
     let refund = entry.owe_refund(order, &[(id, u64::MAX)], RefundReason::Operator)?;
     let Some((refund, show)) = refund.zip(entry.ticket_required(id)?.show) else { return Ok(()) };
-    entry.repay((show, order), Some(refund), staff)?;
+    entry.repay(order, |it, row| it == refund && row.concerns(show), staff)?;
     entry.relist_ticket(order, id)
 }
 

@@ -15,5 +15,5 @@ use crate::storage::store::Write;
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, (show, id): (ShowId, OrderId)) -> Decided {
     let staff = caller.user()?;
     entry.order_of_show(caller, (show, id), Permission::Refunds)?;
-    if entry.repay((show, id), None, staff)? { Ok(Reply::Done) } else { unchanged() }
+    if entry.repay(id, |_, refund| refund.concerns(show), staff)? { Ok(Reply::Done) } else { unchanged() }
 }

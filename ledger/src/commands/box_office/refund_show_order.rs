@@ -4,8 +4,10 @@
 //! - The rules are those of `RefundLines`, within the show's lines. The show's deadline for requests does not apply.
 //! - The refund of an issued order is done at once: it records that the member of staff has repaid the money.
 //! - Since version 8, a seller refunds their own lines of an open show. `RefundSale` does so for all loose tickets.
+//! - Since version 11, `RefundSale` also refunds an issued order, on all its dates. A refund of all of it includes what
+//!   the box office owes already, as after a cancellation.
 //!
-//! Story: "an organiser refunds an order".
+//! Stories: "an organiser refunds an order", "an issued order is refunded on all its dates".
 
 use crate::command::RefundPart;
 use crate::commands::refunds::refund_lines::{check_tickets, refund_amount, refund_tickets};
@@ -30,13 +32,27 @@ pub(crate) fn run<S: Write>(
     let (own, is_issued) = (entry.tickets_in_show(&order, show)?, order.issued.is_some());
     let reply = refund_within(entry, (id, order), &own, part)?;
     if let (true, Reply::Refund { refund, .. }) = (is_issued, &reply) {
-        entry.repay((show, id), Some(*refund), staff)?;
+        entry.repay(id, |it, row| it == *refund && row.concerns(show), staff)?;
     }
     Ok(reply)
 }
 
+/// Decides `RefundSale`.
+pub(crate) fn sale<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, part: &RefundPart) -> Decided {
+    let Some(order) = entry.order_on_all_dates(id)? else { return loose(entry, caller, (None, id), part) };
+    let staff = caller.user()?;
+    for show in &order.shows {
+        entry.permitted_show(caller, *show, Permission::Refunds)?;
+    }
+    let tickets: Vec<TicketId> = order.lines.iter().map(|line| line.ticket).collect();
+    let reply = refund_within(entry, (id, order), &tickets, part)?;
+    let is_repaid = |it| *part == RefundPart::All || matches!(reply, Reply::Refund { refund, .. } if refund == it);
+    let has_repaid = entry.repay(id, |it, _| is_repaid(it), staff)?;
+    Ok(if has_repaid && reply == Reply::Unchanged { Reply::Done } else { reply })
+}
+
 /// Refunds a seller's loose tickets: those of an open show, or all in the order.
-pub(crate) fn loose<S: Write>(
+fn loose<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
     (show, id): (Option<ShowId>, OrderId),

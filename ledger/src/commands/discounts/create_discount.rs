@@ -4,6 +4,7 @@
 //! - It takes a percentage or an amount off each ticket, in all of the organiser's shows or in one production.
 //! - A code belongs to one of the organiser's discounts. Letter case, accents and surrounding spaces are ignored.
 //! - A code that no ticket has moves here from a discount that has ended, so that a mistake can be corrected.
+//! - The bounds on an organiser's codes and discounts count those that have ended, because their rows stay.
 //!
 //! Story: "a discount has codes".
 
@@ -13,8 +14,8 @@ use crate::entities::{CodeId, Discount, DiscountCode, Permission, Reduction};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{DiscountId, UserId};
 use crate::limits::{
-    CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX, CODES_PER_DISCOUNT_MAX, CODES_PER_ORGANISER_MAX,
-    DISCOUNT_NAME_CHARS_MAX, PRICE_CODE_CHARS_MAX, TIME_MS_MAX,
+    CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX, CODES_PER_APPROVED_ORGANISER_MAX, CODES_PER_DISCOUNT_MAX,
+    CODES_PER_ORGANISER_MAX, DISCOUNT_NAME_CHARS_MAX, DISCOUNTS_PER_ORGANISER_MAX, PRICE_CODE_CHARS_MAX, TIME_MS_MAX,
 };
 use crate::money::PRICE_MINOR_MAX;
 use crate::outcome::{Bound, DiscountRefusal, Field, Refusal, Reply};
@@ -24,6 +25,7 @@ use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::validate::is_name;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, discount: &Discount, codes: &[Secret]) -> Decided {
     caller.seller()?;
@@ -47,8 +49,18 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, discount: &Di
     }
     let earlier: u32 = entry.state.row(Table::DiscountCodeCounts, organiser.as_bytes())?.unwrap_or(0);
     let count = earlier + codes.len() as u32;
-    if count as usize > CODES_PER_ORGANISER_MAX {
-        return Err(Refusal::TooMany { what: Bound::DiscountCodes, max: CODES_PER_ORGANISER_MAX as u32 }.into());
+    let is_approved = entry.has(Feature::ApprovedCodes) && entry.state.is_approved(organiser)?;
+    let max = if is_approved { CODES_PER_APPROVED_ORGANISER_MAX } else { CODES_PER_ORGANISER_MAX } as u32;
+    if count > max {
+        return Err(Refusal::TooMany { what: Bound::DiscountCodes, max }.into());
+    }
+    // Each discount has a code. So discounts are counted only once the codes are more than their bound.
+    if count as usize > DISCOUNTS_PER_ORGANISER_MAX {
+        let discounts = count_discounts(entry, organiser)?;
+        if discounts as usize >= DISCOUNTS_PER_ORGANISER_MAX {
+            return Err(Refusal::TooMany { what: Bound::Discounts, max: DISCOUNTS_PER_ORGANISER_MAX as u32 }.into());
+        }
+        entry.state.put(Table::DiscountCodeCounts, &keys::discount_count(organiser), &(discounts + 1))?;
     }
 
     let id = DiscountId(entry.mint());
@@ -67,6 +79,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, discount: &Di
         entry.state.put(Table::DiscountsByCode, &keys::code_of_organiser(organiser, code), &code_id)?;
     }
     Ok(Reply::Discount { organiser, discount: id })
+}
+
+/// Returns the number of an organiser's discounts. It reads them only until the count has a row.
+fn count_discounts<S: Write>(entry: &Entry<S>, organiser: UserId) -> Result<u32, StoreError> {
+    if let Some(count) = entry.state.row(Table::DiscountCodeCounts, &keys::discount_count(organiser))? {
+        return Ok(count);
+    }
+    Ok(entry.state.ids_under(Table::Discounts, organiser.as_bytes(), DISCOUNTS_PER_ORGANISER_MAX)?.len() as u32)
 }
 
 fn can_move<S: Write>(entry: &Entry<S>, organiser: UserId, id: CodeId) -> Result<bool, StoreError> {

@@ -71,11 +71,15 @@ pub(crate) fn run<S: Write>(
     }
     let own = check(entry, id, &show, change, tagged.clone())?;
     let (mut others, mut kept) = (Vec::new(), Vec::new());
+    let mut for_all = own.date.clone();
+    if tagged.sale_has_followed.is_some() {
+        for_all.details.sale_starts_ms = show.details.sale_starts_ms;
+    }
     for (other_id, other) in entry.other_dates(id, &show, all_dates)? {
         let mut target = OtherDate::new(&show, &other, entry.state.meta.version);
         let mut date = match entry.has(Feature::DateChanges) && tagged.overwrites.is_none() {
-            true => target.details(&own.date),
-            false => copied_details(&show, &own.date, &other),
+            true => target.details(&for_all),
+            false => copied_details(&show, &for_all, &other),
         };
         let tax_rate = tagged.tax_rate.map(|rate| target.value(&show.tax_rate(), &rate, &other.tax_rate()));
         let tax_rate = tax_rate.filter(|rate| *rate != other.tax_rate());

@@ -9,6 +9,7 @@ use crate::id::UserId;
 use crate::limits::OFFERS_PER_TICKET_MAX;
 use crate::storage::store::{StoreError, Write};
 use crate::validity::Void;
+use crate::version::Feature;
 
 impl<S: Write> Entry<'_, S> {
     /// Requests the email with a user's tickets.
@@ -24,6 +25,7 @@ impl<S: Write> Entry<'_, S> {
         for (_, order) in self.state.purchases(user)? {
             tickets.extend(order.kept_lines().map(|line| line.ticket));
         }
+        let mut issued_orders = BTreeSet::new();
         for id in tickets {
             let Ok(sold) = settle(self.purchase(id))? else { continue };
             let custody = sold.ticket.custody;
@@ -42,6 +44,13 @@ impl<S: Write> Entry<'_, S> {
                     ticket.custody.offers += 1;
                     ticket.custody.issue = issue;
                 })?;
+                issued_orders.extend(ticket.bought_by().filter(|_| sold.order.issued.is_some()));
+            }
+        }
+        // Staff can read the codes of an issued order, and may have delivered them.
+        if self.has(Feature::ReplacedCodeEvents) {
+            for id in issued_orders {
+                self.update_order(id, &mut self.order_required(id)?, EventType::OrderUpdated, |_| ())?;
             }
         }
         Ok(())

@@ -39,6 +39,7 @@ impl<S: Write> Entry<'_, S> {
             | Command::ReleaseHold { order, .. }
             | Command::SetBuyerName { order, .. }
             | Command::SetAnswers { order, .. } => self.order(*order)?.and_then(|order| order.shows.first().copied()),
+            Command::RefundSale { order, .. } => self.order_on_all_dates(*order)?.map(|order| order.shows[0]),
             _ => None,
         })
     }

@@ -36,6 +36,14 @@ impl<S: Write> Entry<'_, S> {
         Ok(order.ok_or(Refusal::OrderNotFound)?)
     }
 
+    /// Returns a sold order that staff have issued, if the cluster lets them refund it without naming a show.
+    pub fn order_on_all_dates(&self, id: OrderId) -> Result<Option<Order>, StoreError> {
+        if !self.has(Feature::WholeIssuedRefunds) {
+            return Ok(None);
+        }
+        Ok(self.order(id)?.filter(|order| order.is_sold() && order.issued.is_some() && !order.shows.is_empty()))
+    }
+
     /// Returns a hold, for staff who may issue its tickets. It has expired if it was due.
     pub fn permitted_hold(&mut self, caller: &Caller, id: OrderId) -> Result<Order, Stop> {
         caller.user()?;

@@ -73,12 +73,12 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    /// Records that a member of staff has repaid one owed refund of an issued order, or all that concern a show.
+    /// Records that a member of staff has repaid those owed refunds of an issued order that `is_repaid` accepts.
     /// Returns whether there was any.
     pub fn repay(
         &mut self,
-        (show, id): (ShowId, OrderId),
-        only: Option<RefundId>,
+        id: OrderId,
+        is_repaid: impl Fn(RefundId, &OrderRefund) -> bool,
         staff: UserId,
     ) -> Result<bool, StoreError> {
         let order = self.order_required(id)?;
@@ -86,7 +86,7 @@ impl<S: Write> Entry<'_, S> {
         let mut repaid_minor = 0;
         for (refund_id, refund) in &mut refunding.book.refunds {
             let is_owed = (refund.status, refund.channel) == (RefundStatus::Owed, RefundChannel::BoxOffice);
-            if is_owed && refund.concerns(show) && only.is_none_or(|only| only == *refund_id) {
+            if is_owed && is_repaid(*refund_id, refund) {
                 refund.status = RefundStatus::Done;
                 repaid_minor += refund.amount_minor();
             }

@@ -13,7 +13,7 @@ use crate::card_amounts::{self, NotChargeable};
 use crate::entities::{CodeId, Discount, DiscountCode, LineDiscount, Order, Ticket};
 use crate::entry::{Entry, Stop};
 use crate::id::{CategoryId, ShowId};
-use crate::limits::{CATEGORIES_PER_SHOW_MAX, CODES_PER_ORGANISER_MAX};
+use crate::limits::{CATEGORIES_PER_SHOW_MAX, DISCOUNTS_PER_ORGANISER_MAX};
 use crate::money::Currency;
 use crate::outcome::{DiscountRefusal, Refusal};
 use crate::query::{self, KnownCode};
@@ -126,7 +126,7 @@ impl<S: Write> Entry<'_, S> {
         let show = self.show_required(show)?;
         let Some((organiser, production)) = show.organiser.zip(show.production()) else { return Ok(()) };
         let prefix = keys::discounts_of(organiser, Some(production));
-        for id in self.state.ids_under(Table::DiscountsByProduction, &prefix, CODES_PER_ORGANISER_MAX)? {
+        for id in self.state.ids_under(Table::DiscountsByProduction, &prefix, DISCOUNTS_PER_ORGANISER_MAX)? {
             let key = keys::pair(organiser.0, id);
             let mut discount: Discount = self.state.row_required(Table::Discounts, &key)?;
             if discount.names(old) && !discount.names(new) && discount.categories.len() < CATEGORIES_PER_SHOW_MAX {

@@ -93,7 +93,15 @@ impl<S: Write> Entry<'_, S> {
             None if has_records && (began_outside || began_earlier) => EventType::RefundRecorded,
             None => EventType::RefundRequested,
         };
-        let more = if has_records { More::Refund { channel: refund.channel } } else { More::Nothing };
+        let is_unpaid = refund.tagged.unpaid.is_some();
+        let undoes_import = refund.tagged.undoes_import.is_some();
+        let more = if (is_unpaid || undoes_import) && self.has(Feature::RefundsWithoutMoney) {
+            More::RefundWithoutMoney { channel: refund.channel, is_unpaid, undoes_import }
+        } else if has_records {
+            More::Refund { channel: refund.channel }
+        } else {
+            More::Nothing
+        };
         self.emit(Emitted { event_type, entity: id.0, version: refund.version, body, more })?;
         self.state.put(Table::Refunds, &keys::pair(order_id.0, id.0), &refund)
     }

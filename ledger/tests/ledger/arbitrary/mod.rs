@@ -634,13 +634,14 @@ fn about_productions() -> BoxedStrategy<Command> {
         .boxed();
     let (rate, flag) = (|| maybe((0..120_000u32).prop_map(TaxRate)), || maybe(Just(())));
     let times = maybe(proptest::collection::btree_map(number(), number(), 0..3));
-    let fields = (rate(), flag(), times, flag(), maybe(checkout::questions())).prop_map(
-        |(tax_rate, is_correction, times_in_zone, overwrites, questions)| ChangeFields {
+    let fields = (rate(), flag(), times, flag(), maybe(checkout::questions()), flag()).prop_map(
+        |(tax_rate, is_correction, times_in_zone, overwrites, questions, sale_has_followed)| ChangeFields {
             tax_rate,
             is_correction,
             times_in_zone,
             overwrites,
             questions,
+            sale_has_followed,
         },
     );
     let price = (flag(), any::<[Option<bool>; 2]>()).prop_map(|(by_name_only, [follows_start, from_follows_start])| {

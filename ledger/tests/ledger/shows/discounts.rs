@@ -5,10 +5,12 @@ use std::cell::Cell;
 use bytes::Bytes;
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::entities::{Discount, Reduction};
-use holdfast_ledger::limits::{CODES_PER_DISCOUNT_MAX, CODES_PER_ORGANISER_MAX};
+use holdfast_ledger::id::UserId;
+use holdfast_ledger::limits::{CODES_PER_DISCOUNT_MAX, CODES_PER_ORGANISER_MAX, DISCOUNTS_PER_ORGANISER_MAX};
 use holdfast_ledger::outcome::{Bound, DiscountRefusal, Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
+use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::{MemoryStore, Order, Read, StoreError, Write};
 use holdfast_ledger::storage::tables::Table;
 
@@ -94,5 +96,43 @@ fn an_order_reads_as_many_rows_with_all_codes_as_with_one() {
     let one_more = half_price(CODES_PER_ORGANISER_MAX..CODES_PER_ORGANISER_MAX + 1);
     let max = CODES_PER_ORGANISER_MAX as u32;
     assert_eq!(shop.ask(&seller, one_more), Err(Refusal::TooMany { what: Bound::DiscountCodes, max }));
+    shop.check();
+}
+
+/// Opens a shop whose seller is approved and has one code.
+fn approved_at(version: u8) -> (Shop, UserId) {
+    let mut shop = Shop::at(version);
+    let Reply::Discount { organiser, .. } = shop.sell(half_price(0..1)) else { panic!("no discount") };
+    shop.must(&Actor::System, Command::SetOrganiser { user: organiser, approved: true, shows_max: None });
+    (shop, organiser)
+}
+
+#[test]
+fn an_approval_allows_a_million_codes_from_version_11() {
+    for (version, max) in [(10, 20_000), (11, 1_000_000)] {
+        let (mut shop, organiser) = approved_at(version);
+        // Only the count is written, because so many rows would take long.
+        let mut store = shop.state.store().clone();
+        let count: u32 = max - 1;
+        store.put(Table::DiscountCodeCounts, organiser.as_bytes(), codec::encode(&count)).unwrap();
+        shop.state = State::open(store).unwrap();
+        shop.sell(half_price(1..2));
+        let refusal = Refusal::TooMany { what: Bound::DiscountCodes, max };
+        assert_eq!(shop.ask(&shop.seller.clone(), half_price(2..3)), Err(refusal));
+    }
+}
+
+#[test]
+fn an_approved_organiser_has_a_bounded_number_of_discounts() {
+    let (mut shop, _) = approved_at(11);
+    let numbers: Vec<usize> = (1..DISCOUNTS_PER_ORGANISER_MAX).collect();
+    for chunk in numbers.chunks(500) {
+        // Ten discounts have two codes, so that the last ones are created after the count has begun.
+        let codes = |number: usize| 2 * number..2 * number + if number <= 10 { 2 } else { 1 };
+        let commands = chunk.iter().map(|number| (shop.seller.clone(), half_price(codes(*number)))).collect();
+        assert!(shop.apply(commands).iter().all(Result::is_ok));
+    }
+    let refusal = Refusal::TooMany { what: Bound::Discounts, max: DISCOUNTS_PER_ORGANISER_MAX as u32 };
+    assert_eq!(shop.ask(&shop.seller.clone(), half_price(1..2)), Err(refusal));
     shop.check();
 }

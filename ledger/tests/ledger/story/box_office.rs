@@ -73,15 +73,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let confirmation = Box::new(Confirmation { show, order, method: method(arguments)?, name, email });
             Command::ConfirmHold { confirmation, tagged }
         }
-        "refund_order" => {
-            let amount = arguments.take_key("amount").map(str::parse).transpose()?.map(RefundPart::Amount);
-            let named = Some(tickets(arguments, story)?).filter(|tickets| !tickets.is_empty());
-            Command::RefundShowOrder {
-                show,
-                order,
-                part: amount.or(named.map(RefundPart::Tickets)).unwrap_or(RefundPart::All),
-            }
-        }
+        "refund_order" => Command::RefundShowOrder { show, order, part: refund_part(arguments, story)? },
         "exchange" => {
             let to = arguments.take_key("to").map(|name| story.names.id(name)).transpose()?.map_or(show, ShowId);
             let stock = match arguments.take_key("for").ok_or("for what?")? {
@@ -109,6 +101,13 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
 
 fn tickets<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Vec<TicketId>> {
     std::iter::from_fn(|| arguments.next_pos()).map(|name| story.names.id(name).map(TicketId)).collect()
+}
+
+/// Reads an amount or tickets. Without either, it is the whole order.
+pub fn refund_part<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<RefundPart> {
+    let amount = arguments.take_key("amount").map(str::parse).transpose()?.map(RefundPart::Amount);
+    let named = Some(tickets(arguments, story)?).filter(|tickets| !tickets.is_empty());
+    Ok(amount.or(named.map(RefundPart::Tickets)).unwrap_or(RefundPart::All))
 }
 
 fn method(arguments: &mut Arguments) -> Fallible<IssueMethod> {

@@ -286,6 +286,10 @@ impl Names {
             (More::IssuedOrder { refunded_minor, issued }, EventBody::Order { currency, .. }) => {
                 format!(", {}{}", issued.method.name(), trouble(*refunded_minor, *currency, &None, None, &None))
             }
+            (More::RefundWithoutMoney { is_unpaid, undoes_import, .. }, _) => {
+                let unpaid = if *is_unpaid { ", unpaid" } else { "" };
+                format!("{unpaid}{}", if *undoes_import { ", undoes an import" } else { "" })
+            }
             (More::RefundRequest { asked_ms, answer, .. }, _) => asked(*asked_ms, answer),
             (More::Payment { refunded_minor, refund, dispute, fault }, EventBody::Payment { currency, .. }) => {
                 trouble(*refunded_minor, *currency, refund, *dispute, fault)

@@ -10,12 +10,11 @@
 //! | `approve_refunds ann` | an operator's approval of the refunds that wait for cover |
 //! | `payments: compared` | the end of a comparison after a restore |
 //! | `ann: sell_issued "Cup" [starts=…]`, `ann: own_code t1` | a ticket for 20.00 that Ann sends, and no longer does |
-//! | `ann: sent o1`, `ann: refund_sale o1` | what Ann does after its sale |
+//! | `ann: sent o1`, `ann: refund_sale o1 [t1] [amount=5]` | what Ann does after its sale |
 //! | `balance ann`, `statement ann` | prints them |
 
 use holdfast_ledger::command::{
-    AccountReport, Command, NewTicket, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, RefundPart,
-    ReportedTransfer,
+    AccountReport, Command, NewTicket, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, ReportedTransfer,
 };
 use holdfast_ledger::entities::{ConnectedAccount, ProviderTransfer, TicketFields};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
@@ -99,7 +98,8 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         }
         "sent" => Command::MarkSent { order: OrderId(subject(arguments, story)?), tagged },
         "refund_sale" => {
-            Command::RefundSale { order: OrderId(subject(arguments, story)?), part: RefundPart::All, tagged }
+            let order = OrderId(subject(arguments, story)?);
+            Command::RefundSale { order, part: super::box_office::refund_part(arguments, story)?, tagged }
         }
         _ => Command::RecordPayoutReport {
             provider: story.state().deployment()?.provider,

@@ -40,6 +40,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 times_in_zone: None,
                 questions: None,
                 overwrites: flag(arguments, "overwrites").then_some(()),
+                sale_has_followed: None,
             }) {
                 tagged if tagged == ChangeFields::default() => {
                     Command::ChangeShow { show, version: None, change, all_dates }

@@ -97,6 +97,10 @@ pub const HOLDS_AND_IMPORTS: Topic = Topic {
             let keys = (0..8).map(|_| import_key(w, show)).collect();
             Some((staff, UndoImport { show, file: import_file(w), keys, tagged: none() }))
         }),
+        step("RefundSale", 2, |w| {
+            let (staff, _, order, row) = at_counter(w, |it| it.is_sold() && it.issued.is_some())?;
+            Some((staff, RefundSale { order, part: part(w, &row), tagged: none() }))
+        }),
         DECLINE,
         EXCHANGE,
         REFUND,
