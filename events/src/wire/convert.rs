@@ -51,6 +51,8 @@ impl Body {
                     attempt: *attempt,
                     failure: failure.clone(),
                     silent: None,
+                    unpaid: None,
+                    undoes_import: None,
                 })
             }
             // The fence matters only to the ledger and the payments service.
@@ -214,6 +216,11 @@ impl Body {
             (Body::User(body), More::AwaitedShow { show }) => body.show_id = Some(*show),
             (Body::User(body), More::MovedOrder { order }) => body.order_id = Some(*order),
             (Body::Refund(body), More::Refund { channel }) => body.channel = (*channel).into(),
+            (Body::Refund(body), More::RefundWithoutMoney { channel, is_unpaid, undoes_import }) => {
+                body.channel = (*channel).into();
+                body.unpaid = is_unpaid.then_some(true);
+                body.undoes_import = undoes_import.then_some(true);
+            }
             _ => {}
         }
     }

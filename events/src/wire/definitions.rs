@@ -43,6 +43,22 @@ pub fn schema(event_type: EventType) -> Value {
     schema
 }
 
+/// Returns the name of a type in programming languages, such as `TicketCreated`.
+pub fn type_name(event_type: EventType) -> String {
+    let mut name = String::new();
+    for word in event_type.name().split([':', '_']) {
+        let (first, rest) = word.split_at(1);
+        name.push_str(&first.to_uppercase());
+        name.push_str(rest);
+    }
+    name
+}
+
+/// Returns the name of a type's body, such as `Order`. Types with the same name have the same fields.
+pub fn body_name(event_type: EventType) -> String {
+    body_schema(event_type).get("title").and_then(Value::as_str).expect("a struct's schema has its name").into()
+}
+
 /// Returns the table of all types for the documentation: name, meaning, and the fields of the body.
 pub fn table() -> String {
     let mut table = String::from("| type | meaning | fields |\n|---|---|---|\n");
@@ -66,7 +82,7 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::TicketUpdated => "A ticket changed: its listing, its buyer or its lock, or it was withdrawn.",
         EventType::OrderCreated => "A buyer locked tickets.",
         EventType::OrderUpdated => {
-            "An order changed: it has a new deadline, its payment has begun, or its buyer has asked for a refund."
+            "An order changed: it has a new deadline or new codes, its payment has begun, or its buyer has asked for a refund."
         }
         EventType::OrderCancelled => "An order ended without a sale. Its tickets are free again.",
         EventType::OrderCompleted => "An order was paid. Its tickets are sold.",
@@ -179,13 +195,14 @@ fn of<T: JsonSchema>() -> Schema {
 }
 
 /// Adapts a schema to the serialised form: absent fields are left out and never null, and Rust's own formats are
-/// dropped.
+/// dropped. A 64-bit number gets OpenAPI's format, because generators take 32 bits without one.
 fn tidy(schema: &mut Value) {
     match schema {
         Value::Object(members) => {
-            let is_rust = |format: &Value| ["uint64", "uint32", "uint16"].iter().any(|rust| format == rust);
-            if members.get("format").is_some_and(is_rust) {
-                members.remove("format");
+            match members.get("format").and_then(Value::as_str) {
+                Some("uint64") => drop(members.insert("format".into(), json!("int64"))),
+                Some("uint32" | "uint16") => drop(members.remove("format")),
+                _ => {}
             }
             if members.get("type") == Some(&json!("object")) {
                 leave_out_null(members);

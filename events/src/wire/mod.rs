@@ -162,6 +162,7 @@ pub fn for_webhook(event: &Event, cluster: &str) -> WebhookEvent {
         subject: event.entity,
         version: event.version,
         seq: event.seq.to_string(),
+        lineage: event.lineage,
         data: Body::of(event),
     }
 }

@@ -120,4 +120,11 @@ pub struct Refund {
     /// Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub silent: Option<bool>,
+    /// Present and true if it cancels an invoice that was never paid, so that no money has moved. Requires cluster
+    /// version 11.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unpaid: Option<bool>,
+    /// Present and true if it undoes an import, so that no money has moved. Requires cluster version 11.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub undoes_import: Option<bool>,
 }

@@ -7,8 +7,8 @@ use std::fmt::Write;
 
 use serde_json::Value;
 
-use super::definitions::{description, schema};
-use super::{ALL, header, parts};
+use super::definitions::{description, schema, type_name};
+use super::{ALL, header};
 
 const HEAD: &str = "// Types of Holdfast's events. Generated from events/src/wire/types.rs by a test; do not edit.\n\n";
 
@@ -18,13 +18,13 @@ pub(super) fn declarations() -> String {
     for event_type in ALL {
         let schema = schema(*event_type);
         comment(&mut text, "", description(*event_type));
-        let _ = write!(text, "export interface {} ", interface(parts(*event_type)));
+        let _ = write!(text, "export interface {} ", type_name(*event_type));
         object(&mut text, &schema, 0);
         text.push_str("\n\n");
     }
     text.push_str("/** The body of each type of event, by the header `ce-type`. */\nexport interface Events {\n");
     for event_type in ALL {
-        let _ = writeln!(text, "  '{}': {};", event_type.name(), interface(parts(*event_type)));
+        let _ = writeln!(text, "  '{}': {};", event_type.name(), type_name(*event_type));
     }
     text.push_str("}\n\nexport type EventType = keyof Events;\n\n");
     text.push_str(
@@ -51,17 +51,6 @@ pub(super) fn declarations() -> String {
     }
     text.push_str("}\n");
     text
-}
-
-/// Returns the name of an interface: `ticket`, `created` → `TicketCreated`.
-fn interface((aggregate, happened): (&str, &str)) -> String {
-    let mut name = String::new();
-    for word in [aggregate, happened].iter().flat_map(|part| part.split('_')) {
-        let (first, rest) = word.split_at(1);
-        name.push_str(&first.to_uppercase());
-        name.push_str(rest);
-    }
-    name
 }
 
 fn comment(text: &mut String, indent: &str, says: &str) {

@@ -21,6 +21,8 @@ pub struct WebhookEvent {
     pub(super) version: u64,
     /// A 64-bit number, hence a string.
     pub(super) seq: String,
+    /// Rises with each restore, after which `seq` can repeat.
+    pub(super) lineage: u16,
     pub(super) data: Body,
 }
 
@@ -37,6 +39,7 @@ impl From<&Message> for WebhookEvent {
             subject: envelope.entity,
             version: envelope.version,
             seq: envelope.seq.to_string(),
+            lineage: envelope.lineage,
             data: body.clone(),
         }
     }
