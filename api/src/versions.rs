@@ -185,3 +185,13 @@ pub fn has_hold_changes(version: Version) -> bool {
 pub fn has_standard_prices(version: Version) -> bool {
     Feature::StandardPrices.enabled(version)
 }
+
+/// Without them, the cursor of an organiser's events does not name its shop, because older builds could not read it.
+pub fn has_shop_cursors(version: Version) -> bool {
+    Feature::ShopCursors.enabled(version)
+}
+
+/// Without them, an idempotency key covers a body as it was sent, as it does at older builds.
+pub fn has_sorted_bodies(version: Version) -> bool {
+    Feature::SortedBodies.enabled(version)
+}

@@ -7,14 +7,17 @@ use holdfast_ledger::command::{Command, IdempotencyKey, RefundPart, Submitted};
 use holdfast_ledger::compat::OrderRequest;
 use holdfast_ledger::limits::IDEMPOTENCY_KEY_BYTES_MAX;
 use holdfast_ledger::outcome::Refusal;
+use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
+use holdfast_raft::node::Consistency;
 use http::{HeaderMap, HeaderName};
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::app::{App, Done, RefusedCommand};
+use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{contested, precondition};
-use crate::wire::cards;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::headers::ORGANISER_ID;
 
@@ -76,6 +79,26 @@ pub async fn once_for(
     app.propose_together(vec![submitted]).await
 }
 
+/// Returns what a key covers of a request with a body. `request` adds its other parts to the body, whose fields a retry
+/// may send in another order.
+pub async fn request_with_body(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+    body: &JsonBody,
+    request: impl Fn(&[u8]) -> Vec<u8> + Send,
+) -> Result<Vec<u8>, ApiError> {
+    let as_sent = request(body.bytes());
+    let Some(key) = key(headers, &as_sent)? else { return Ok(as_sent) };
+    let Ok(mut sorted) = serde_json::from_slice::<serde_json::Value>(body.bytes()) else { return Ok(as_sent) };
+    sorted.sort_all_objects();
+    let sorted = request(sorted.to_string().as_bytes());
+    // The first attempt may have come before the cluster's version was raised. A node that knows the raise has its key.
+    let user = caller.signed_in.user;
+    let seen = app.read(Consistency::Stale, |state| query::is_same_request(state, user, &key)).await?;
+    Ok(if seen.value || !versions::has_sorted_bodies(seen.version) { as_sent } else { sorted })
+}
+
 /// Like [`once`], for a request without `If-Match`. `first` goes before `command` in its log entry, whatever its result.
 pub async fn once_after(
     app: &App,
@@ -123,11 +146,6 @@ pub fn key(headers: &HeaderMap, request: &[u8]) -> Result<Option<IdempotencyKey>
         return Err(malformed());
     }
     let key = value.to_str().ok().and_then(unquoted).ok_or_else(malformed)?;
-    // The key is stored as it is.
-    if cards::is_number(&key) {
-        let message = "Idempotency-Key must not be a card number: use a random one";
-        return Err(ApiError::bad_field("Idempotency-Key", "raw_card_number", message));
-    }
     let organiser = headers.get(ORGANISER_ID).map_or(0, |organiser| xxh3_128(organiser.as_bytes()));
     Ok(Some(IdempotencyKey { key, request_hash: xxh3_128(request) ^ organiser }))
 }

@@ -110,7 +110,7 @@ fn complete(document: &mut Value, declared: &Declarations) {
         "version": env!("CARGO_PKG_VERSION"),
         "license": {"name": "Apache-2.0 OR MIT", "identifier": "Apache-2.0 OR MIT"},
     });
-    document["webhooks"] = webhooks::describe();
+    webhooks::describe(document);
     let components = member(document, "components");
     let schemas = member(components, "schemas");
     schemas["Problem"] = serde_json::to_value(<Problem as utoipa::PartialSchema>::schema()).expect("a schema is JSON");
@@ -170,6 +170,7 @@ fn complete_operation(
     let mut failures = common_failures(method, path, operation);
     // An `If-Match` that cannot match still gets its 412.
     requests::complete_parameters(notes, operation);
+    requests::simplify_optional_body(operation);
     let responses = member(operation, "responses");
     failures.retain(|(status, _)| responses.get(*status).is_none());
     for (status, description) in &failures {

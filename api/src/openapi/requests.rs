@@ -10,7 +10,7 @@ use crate::extract::declared::{Need, RouteNotes};
 use crate::extract::paging::LONG_PAGE_ROWS_MAX;
 use crate::extract::{PARAMETER_CHARACTERS_MAX, SEARCH_CHARACTERS_MAX, SEARCHES};
 
-const SCHEMAS: &str = "#/components/schemas/";
+pub const SCHEMAS: &str = "#/components/schemas/";
 /// The request bodies whose times need an offset, because they are not times at a venue.
 const WITHOUT_VENUE: [&str; 2] = ["NewRoom", "OfflineScan"];
 
@@ -58,6 +58,16 @@ pub fn complete_parameters(notes: &RouteNotes, operation: &mut Value) {
     }
 }
 
+/// Describes a body that may be omitted without the alternative `null`, with which generated clients cannot omit it.
+pub fn simplify_optional_body(operation: &mut Value) {
+    let Some(schema) = operation.pointer_mut("/requestBody/content/application~1json/schema") else { return };
+    if let Some([body, null]) = schema["oneOf"].as_array().map(Vec::as_slice)
+        && null["type"] == "null"
+    {
+        *schema = body.clone();
+    }
+}
+
 /// Gives requests their own schemas where they differ from responses: an amount may be a string, a time may be one at
 /// the venue, and a new show has required members.
 pub fn complete_schemas(document: &mut Value) {
@@ -67,6 +77,7 @@ pub fn complete_schemas(document: &mut Value) {
             *operation = operation["responses"].take();
         }
     }
+    let responses = json!([responses, document["webhooks"]]);
     let schemas = &mut document["components"]["schemas"];
     let mut returned = BTreeSet::from(["Problem".to_string()]);
     collect_references(&responses, schemas, &mut returned);

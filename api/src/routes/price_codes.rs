@@ -6,7 +6,7 @@ use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::compat::OrderRequest;
-use holdfast_ledger::entities::{Category, CategoryPrice, Discount, PriceAccess, Show, TaxRate};
+use holdfast_ledger::entities::{Category, CategoryPrice, Discount, Permission, PriceAccess, Show, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PRICE_CODE_CHARS_MAX;
 use holdfast_ledger::query::{self, KnownCode};
@@ -17,6 +17,7 @@ use utoipa::IntoParams;
 
 use crate::app::{App, Ledger};
 use crate::extract::Limited;
+use crate::extract::session::Caller;
 use crate::model::prices::{CurrentPriceView, NamedPriceView};
 use crate::model::shows::CategoryView;
 use crate::wire::error::ApiError;
@@ -25,15 +26,22 @@ use crate::wire::fields::{self, FieldErrors, Raw};
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct CodeQuery {
-    /// Also returns the prices and categories that have this code, or its discount. Wrong codes are limited by address.
+    /// Also returns the prices and categories that have this code, or its discount. Wrong codes are limited by address,
+    /// unless the caller may list the organiser's codes.
     code: Option<String>,
 }
 
 impl CodeQuery {
     /// Returns the code, after it was counted against the address if it is wrong.
-    pub async fn checked(&self, app: &App, limited: Limited, show: ShowId) -> Result<Option<&str>, ApiError> {
+    pub async fn checked(
+        &self,
+        app: &App,
+        caller: Option<&Caller>,
+        limited: Limited,
+        show: ShowId,
+    ) -> Result<Option<&str>, ApiError> {
         let Some(code) = self.code.as_deref().map(str::trim).filter(|code| !code.is_empty()) else { return Ok(None) };
-        count_guess(app, limited, code, |_| Ok(vec![show])).await?;
+        count_guess(app, caller, limited, code, |_| Ok(vec![show])).await?;
         Ok(Some(code).filter(|code| code.chars().count() <= PRICE_CODE_CHARS_MAX))
     }
 }
@@ -46,9 +54,9 @@ pub fn read_code(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
 }
 
 /// Counts the code of an order against the address if it is wrong.
-pub async fn check_order(app: &App, limited: Limited, command: &Command) -> Result<(), ApiError> {
+pub async fn check_order(app: &App, caller: &Caller, limited: Limited, command: &Command) -> Result<(), ApiError> {
     let Some(code) = OrderRequest::of(command).and_then(|order| order.code) else { return Ok(()) };
-    count_guess(app, limited, code, |state| query::shows_locked_by(state, command)).await
+    count_guess(app, Some(caller), limited, code, |state| query::shows_locked_by(state, command)).await
 }
 
 /// Returns a code with its discount, if that is for one of a show's categories.
@@ -62,17 +70,17 @@ pub fn discount_in(
 }
 
 /// Counts a code that one of the shows lacks. An address that has sent too many gets 429 for every code, because the
-/// response would otherwise tell a right one from a wrong one.
+/// response would otherwise tell a right one from a wrong one. A caller who may list the codes has nothing to guess.
 async fn count_guess(
     app: &App,
+    caller: Option<&Caller>,
     Limited(peer): Limited,
     code: &str,
     shows: impl Fn(&Ledger) -> Result<Vec<ShowId>, StoreError> + Send + Sync,
 ) -> Result<(), ApiError> {
     let Some(peer) = peer else { return Ok(()) };
     let is_too_long = code.chars().count() > PRICE_CODE_CHARS_MAX;
-    let tried_in_vain = |state: &Ledger| {
-        let shows = shows(state)?;
+    let tried_in_vain = |state: &Ledger, shows: Vec<ShowId>| -> Result<Option<Vec<ShowId>>, StoreError> {
         for id in shows.iter().copied() {
             let Some(show) = query::show(state, id)? else { continue };
             let categories = query::categories(state, &show)?;
@@ -84,13 +92,32 @@ async fn count_guess(
         }
         Ok(None)
     };
-    let shows = app.read(Consistency::Stale, tried_in_vain).await?.value;
+    let guess = |state: &Ledger| {
+        let shows = shows(state)?;
+        let is_known = caller.map_or(Ok(false), |caller| may_list_codes(state, caller, &shows))?;
+        (!is_known).then(|| tried_in_vain(state, shows)).transpose()
+    };
+    let Some(shows) = app.read(Consistency::Stale, guess).await?.value else { return Ok(()) };
     let budget = app.limiter.price_codes(peer, shows.map(|shows| (shows, code)));
     if !budget.exceeded {
         return Ok(());
     }
     let error = ApiError::rate_limited(budget.reset_s.into()).member("limit", &"codes");
     Err(error.detail("Too many wrong codes were sent from this address"))
+}
+
+/// Returns whether the caller may list the codes of all these shows.
+fn may_list_codes(state: &Ledger, caller: &Caller, shows: &[ShowId]) -> Result<bool, StoreError> {
+    if !caller.sees_codes() || shows.is_empty() {
+        return Ok(false);
+    }
+    for id in shows {
+        let Some(organiser) = query::show(state, *id)?.and_then(|show| show.organiser) else { return Ok(false) };
+        if !query::may(state, caller.principal(), organiser, Permission::Shows)? {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// The reader of a show's categories.

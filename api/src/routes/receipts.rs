@@ -7,7 +7,7 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Service;
-use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Issuer, Permission, Principal, Sale};
+use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Issuer, Permission, Sale};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, BookingRecord};
@@ -18,6 +18,7 @@ use crate::app::{App, Ledger};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
+use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};
 use crate::model::bookings::{BookingLineView, IssuerView, MethodView, RateView, ReceiptKind, ReceiptView};
 use crate::model::sales::CauseView;
@@ -27,7 +28,7 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 
 pub fn routes() -> ApiRoutes {
-    ApiRoutes::default().route(routes!(receipts), Need::Read, Load::Exempt).route(
+    ApiRoutes::default().route(routes!(receipts), Need::SellOrRead, Load::Exempt).route(
         routes!(receipts_to_send),
         Need::SignIn,
         Load::Exempt,
@@ -145,27 +146,31 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
     Ok(views)
 }
 
-/// Returns the documents that a user may see: all for the buyer, and for staff those of their organiser.
-pub fn visible(
-    state: &Ledger,
-    id: OrderId,
-    principal: Principal,
-) -> Result<Result<Vec<ReceiptView>, ApiError>, StoreError> {
+/// Returns the documents that a caller may see: all for the buyer, and for staff those of their organiser.
+pub fn visible(state: &Ledger, id: OrderId, caller: &Caller) -> Result<Result<Vec<ReceiptView>, ApiError>, StoreError> {
     let Some(order) = query::order(state, id)? else { return Ok(Err(ApiError::not_found("order_not_found"))) };
+    // A user's own purchases need the scope `read`.
+    let reads_own = caller.check_scope(Need::Read);
+    let is_buyer = order.user == caller.signed_in.user && reads_own.is_ok();
     let mut bookings = Vec::new();
     for booking in query::bookings_of_order(state, id)? {
-        if order.user == principal.user || query::may(state, principal, booking.seller, Permission::FindOrders)? {
+        if is_buyer || query::may(state, caller.principal(), booking.seller, Permission::FindOrders)? {
             bookings.push(booking);
         }
     }
-    if order.user != principal.user && bookings.is_empty() {
-        return Ok(Err(ApiError::not_owner()));
+    if !is_buyer && bookings.is_empty() {
+        return Ok(reads_own.and(Err(ApiError::not_owner())));
     }
-    documents(state, id, &bookings).map(Ok)
+    let mut views = documents(state, id, &bookings)?;
+    if !is_buyer && !caller.sees_buyers() {
+        views.iter_mut().for_each(|view| view.customer = None);
+    }
+    Ok(Ok(views))
 }
 
 /// `GET /api/orders/:id/receipts`: returns the order's receipts and credit notes, oldest first. The buyer gets all, and
-/// an organiser's staff get their own. A seller without a profile issues none.
+/// an organiser's staff get their own. A seller without a profile issues none. A key of the staff gets `customer` only
+/// with the scope `sell`, and a key of the buyer needs `read`.
 #[utoipa::path(
     get, path = "/api/orders/{id}/receipts", tag = "orders", security(("session" = [])), params(ReadQuery),
     responses((status = 200, description = "The receipts and credit notes", body = Vec<ReceiptView>))
@@ -177,7 +182,7 @@ async fn receipts(
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
-    let seen = app.read(freshness, |state| visible(state, id, caller.principal())).await?;
+    let seen = app.read(freshness, |state| visible(state, id, &caller)).await?;
     let views = seen.value.map_err(|error| error.log_index(seen.index))?;
     Ok(json(StatusCode::OK, &views, seen.index))
 }

@@ -103,7 +103,7 @@ impl Parts {
             attempts_left: payments::attempts_left(order, &state.meta().policy),
             held: held.map(|held| HeldOrder::read(state, held)).transpose()?,
             history: query::order_history(state, id, order)?.iter().map(history::view).collect(),
-            receipts: receipts::visible(state, id, caller.principal())?,
+            receipts: receipts::visible(state, id, caller)?,
             email: OrderEmail::read(state, caller, id)?,
             methods: query::methods_of_order(state, order)?,
             answers: answers::views(

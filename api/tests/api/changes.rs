@@ -12,7 +12,8 @@ use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 /// Members that say how to make the change, and are not stored.
-const INSTRUCTIONS: &[&str] = &["isCorrection", "isOtherEvent", "newSecret", "password", "previousName"];
+const INSTRUCTIONS: &[&str] =
+    &["isCorrection", "isOtherEvent", "newSecret", "password", "previousName", "saleFollowsStart"];
 /// Members that always have a value, for which `null` is the same as an omission.
 const PERMANENT: &[&str] = &[
     "currency",

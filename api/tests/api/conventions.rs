@@ -337,3 +337,34 @@ async fn an_events_number_has_the_lineage_under_which_it_was_stored() {
         assert_eq!(stored.body["lineage"].as_u64(), lineage, "{seq}");
     }
 }
+
+/// Sends a body with a key, and then the same with its fields in the reverse order. Returns the second status.
+async fn retried_in_reverse(client: &Client, (method, path): (&str, &str), mut fields: Vec<&str>) -> u16 {
+    let mut client = client.with("idempotency-key", format!("{method} {path}"));
+    let body = |fields: &[&str]| Some(("application/json", format!("{{{}}}", fields.join(", ")).into_bytes()));
+    let first = client.send_raw(method, path, body(&fields)).await;
+    assert!(first.status < 300, "{path}: {}", first.text);
+    fields.reverse();
+    client.send_raw(method, path, body(&fields)).await.status
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_retry_may_have_its_fields_in_another_order() {
+    let mut show = holdfast_testkit::shows::Show::standing(&World::shared().await.url, 5, 9).await;
+    let category = show.category(json!({"name": "Balcony", "price": 5})).await;
+    for (method, path, fields, status) in [
+        (
+            "POST",
+            "/api/organisers/me/discounts".into(),
+            vec![r#""name": "A""#, r#""percent": 5"#, r#""generate": 1"#],
+            201,
+        ),
+        ("PUT", "/api/organisers/me".into(), vec![r#""name": "Hall""#, r#""address": "1 Quay""#], 200),
+        ("POST", show.path("/categories"), vec![r#""name": "Box""#, r#""price": 9"#], 201),
+        ("PUT", show.path(&format!("/categories/{category}")), vec![r#""name": "Circle""#, r#""price": 9"#], 200),
+        ("PATCH", show.path(""), vec![r#""description": "Loud""#, r#""refundRule": "None""#], 200),
+        ("POST", show.path("/move"), vec![r#""venue": "Barn""#, r#""message": "Sorry""#], 202),
+    ] {
+        assert_eq!(retried_in_reverse(&show.organiser, (method, &path), fields).await, status, "{method} {path}");
+    }
+}

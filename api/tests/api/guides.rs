@@ -152,6 +152,8 @@ async fn the_guide_to_a_storefront_runs_as_written() {
     show.category(json!({"name": "Standing", "price": 18, "capacity": 200, "prices": [early]})).await;
     show.publish().await;
     show.send("PUT", "/room", json!({"mode": "anonymous"})).await.is(200);
+    let discount = json!({"name": "Friends", "percent": 20, "codes": ["FRIENDS"]});
+    show.organiser.post("/api/organisers/me/discounts", discount).await.is(201);
     Guide::open("STOREFRONT.md", Client::anonymous(&url).with("origin", SITE)).finish().await;
 }
 

@@ -19,6 +19,7 @@ mod gates;
 mod guides;
 mod holds;
 mod imports;
+mod issued_orders;
 mod limits;
 mod line;
 mod live;

@@ -49,6 +49,9 @@ const CALLERS: [&str; 17] = [
     "gate",
 ];
 
+/// The routes of an order that its buyer reads with the scope `read`, and its seller's staff with `sell`.
+const FOR_BUYER_OR_STAFF: [&str; 3] = ["/api/orders/{id}", "/api/orders/{id}/answers", "/api/orders/{id}/receipts"];
+
 /// The callers that a route is for, according to the document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum For {
@@ -412,8 +415,8 @@ fn check_rule(route: &Route, caller: &str, status: u16) -> Result<(), &'static s
         _ if caller == "key:sell" && route.method == "DELETE" && route.path == "/api/orders/{id}" => {
             must(is_refused, "this scope releases only holds")
         }
-        _ if caller == "key:sell" && route.path == "/api/orders/{id}/answers" => {
-            must(is_refused, "this scope has only the answers of the key's buyers")
+        _ if caller == "key:sell" && FOR_BUYER_OR_STAFF.contains(&&*route.path) => {
+            must(is_refused, "this scope has only the orders of the key's buyers")
         }
         _ if caller == "key:sell" && ["/api/orders/{id}/extend", "/api/orders/{id}/name"].contains(&&*route.path) => {
             must(is_refused, "this scope changes only the orders of the key's box office")

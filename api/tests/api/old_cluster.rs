@@ -119,3 +119,20 @@ async fn at_version_9_staff_cannot_name_the_order_of_an_erased_buyer() {
     Client::signed_up(&url).await.put(&path, json!({"name": "Ann Lee"})).await.is(403);
     node.shutdown().await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_key_from_before_version_11_still_covers_its_body_as_it_was_sent() {
+    let disk = Arc::new(SimDisk::new(1));
+    let (node, url) = start(disk.clone(), 10, Start::Bootstrap).await;
+    let organiser = Client::signed_up(&url).await.with("idempotency-key", "crew");
+    let send = async |url: &str| {
+        let body = br#"{"percent": 5, "name": "Crew", "generate": 1}"#.to_vec();
+        organiser.at(url).send_raw("POST", "/api/organisers/me/discounts", Some(("application/json", body))).await
+    };
+    let first = send(&url).await.is(201);
+    node.shutdown().await;
+    let (node, url) = start(disk, 11, Start::Continue).await;
+    node.raise(Some(11), None).await.expect("the only node knows version 11");
+    assert_eq!(send(&url).await.is(201).id(), first.id());
+    node.shutdown().await;
+}

@@ -293,9 +293,14 @@ async fn statuses_and_webhook_bodies_are_described() {
     let json_of = |content: &Value| content["content"]["application/json"]["schema"].clone();
     let door = resolve(&json_of(&document["paths"]["/api/tickets/verify"]["post"]["responses"]["200"])).to_string();
     assert!(door.contains("\"valid\"") && door.contains("\"reason\""), "{door}");
-    let posted = json_of(&document["webhooks"]["order:completed"]["post"]["requestBody"]);
+    let reference = json_of(&document["webhooks"]["order:completed"]["post"]["requestBody"]);
+    let posted = resolve(&reference);
     assert_eq!(posted["required"], json!(["type", "timestamp", "id", "subject", "version", "seq", "data"]));
-    assert!(posted["properties"]["data"]["properties"]["status"].is_object(), "{posted}");
+    let data = resolve(&posted["properties"]["data"]);
+    assert!(data["properties"]["status"].is_object(), "{data}");
+    assert_eq!([posted, data].map(|schema| &schema["properties"]["version"]["format"]), ["int64"; 2]);
+    let in_page = resolve(&document["components"]["schemas"]["OrganiserEventPage"]["properties"]["events"]["items"]);
+    assert!(in_page["oneOf"].as_array().is_some_and(|events| events.contains(&reference)), "{in_page}");
 }
 
 #[tokio::test(start_paused = true)]

@@ -4,6 +4,7 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
 use holdfast_ledger::limits::PAGE_SCAN_MAX;
 use holdfast_testkit::client::Client;
+use holdfast_testkit::old_cluster::at_version;
 use holdfast_testkit::people::Person;
 use holdfast_testkit::shows::{Show, each, rejected, segment};
 use holdfast_testkit::world::World;
@@ -85,6 +86,32 @@ async fn a_cursor_expires_with_its_next_event_and_at_a_restore() {
     let reloaded = server.get(&format!("{FEED}?cursor=now")).await.is(200).body;
     let ticket = server.ticket("20").await;
     assert_eq!(server.get(&after(&reloaded)).await.is(200).body["events"][0]["subject"], ticket);
+    let lineages = [new, server.get(&after(&reloaded)).await.body].map(|page| page["events"][0]["lineage"].clone());
+    assert_eq!(lineages, [0, 1]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cursor_names_its_shop_once_every_node_can_read_that() {
+    let (node, url) = at_version(10).await;
+    let older = Client::signed_up(&url).await.get(FEED).await.is(200).body;
+    node.shutdown().await;
+    assert_eq!(older["cursor"].as_str().unwrap().split('-').count(), 2);
+
+    let mut seller = Client::new().await;
+    let page = seller.get(FEED).await.is(200).body;
+    let (position, _) = page["cursor"].as_str().unwrap().rsplit_once('-').unwrap();
+    seller.get(&format!("{FEED}?cursor={position}")).await.is(200);
+    rejected(&seller.get(&format!("{FEED}?cursor={position}-{:032x}", 0xbad)).await, 410, "cursor_expired", None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_event_types_may_be_repeated() {
+    let world = World::fresh().await;
+    let mut seller = Show::standing(&world.url, 5, 1).await.organiser;
+    let repeated =
+        seller.get(&format!("{FEED}?eventTypes=show:created&eventTypes=category:created,order:created")).await;
+    assert_eq!(each(&repeated.is(200).body["events"], "type"), ["show:created", "category:created"]);
+    rejected(&seller.get(&format!("{FEED}?cursor=now&cursor=now")).await, 400, "malformed_query", Some("query"));
 }
 
 #[tokio::test(start_paused = true)]

@@ -101,3 +101,24 @@ async fn an_organisers_webhook_is_their_own_and_hidden_from_older_services() {
     assert!(listed(operator.get("/api/operator/webhooks").await.is(200).body).is_some());
     ann.delete(&path).await.is(204);
 }
+
+#[tokio::test(start_paused = true)]
+async fn staff_get_a_receipts_customer_only_with_the_scope_sell() {
+    let (mut organiser, mut buyer) = (Client::new().await, Client::new().await);
+    give_profile(&mut organiser, "Riverside Ltd").await;
+    let question = json!({"id": "billing", "kind": "text", "label": "Billing address", "onReceipt": true});
+    let mut show = Show::draft(&organiser, json!({"questions": [question]})).await;
+    show.category(json!({"name": "Floor", "price": 10, "capacity": 9})).await;
+    show.publish().await;
+    let order = show.order(&buyer, json!({"quantity": 1})).await.is(201).id();
+    let answers = json!([{"questionId": "billing", "value": "9 Private Lane"}]);
+    buyer.put(&format!("/api/orders/{order}/answers"), answers).await.is(200);
+    capture(&mut buyer, &order).await;
+
+    let path = format!("/api/orders/{order}/receipts");
+    let keys = [organiser.key(&["read"]).await, organiser.key(&["sell"]).await, buyer.key(&["read"]).await];
+    for (mut key, customer) in keys.into_iter().zip([None, Some("9 Private Lane"), Some("9 Private Lane")]) {
+        let receipt = &key.get(&path).await.is(200).body[0];
+        assert_eq!((receipt["number"].as_u64(), receipt["customer"].as_str()), (Some(1), customer));
+    }
+}

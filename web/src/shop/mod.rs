@@ -15,6 +15,7 @@ mod order_changes;
 mod order_list;
 mod orders;
 mod organiser;
+pub mod own_order;
 mod paying;
 mod placing;
 mod questions;

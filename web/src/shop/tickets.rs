@@ -9,6 +9,7 @@ use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};
 
+use super::own_order::own_order;
 use super::sign::{self, Origin, PendingAction};
 use super::{guest, nearest};
 use crate::client::api::{encoded, read_or_stale};
@@ -102,7 +103,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
     let (mut order, mut place, mut watching) = (None, None, false);
     if signed_in && !mine {
         if let Some(order_id) = &ticket.order_id {
-            order = visit.api.get(format!("/api/orders/{}", encoded(order_id))).json().await.ok();
+            order = own_order(visit, order_id).await.ok();
         }
         let found = visit.api.get(format!("{path}/line")).json::<Place>().await.ok();
         place = found.filter(|place| place.status != Standing::Elsewhere);

@@ -1,4 +1,4 @@
-//! Buyers' names and addresses, and the codes of prices. An API key gets them only with the scope `sell`.
+//! Buyers' names, addresses and answers, and the codes of prices. An API key gets them only with the scope `sell`.
 //!
 //! A route that also takes a `read` key gets them from here, and cannot see the scope itself. The test
 //! `a_key_without_sell_gets_no_secret` searches the responses of all routes for them.
@@ -21,14 +21,19 @@ pub struct Buyer {
 impl Caller {
     /// Returns the buyer of an order that the caller has sold.
     pub fn buyer_of(&self, state: &Ledger, id: OrderId, order: &Order) -> Result<Buyer, StoreError> {
-        if !self.sees_secrets {
+        if !self.sees_buyers() {
             return Ok(Buyer::default());
         }
         let email = query::personal(state, order.user)?.map(|personal| personal.email);
         Ok(Buyer { email, name: query::buyer_name(state, id, order)? })
     }
 
-    /// Returns whether the caller gets the codes of prices, in a show on whose staff they are.
+    /// Returns whether the caller gets the names, addresses and answers of an order's buyer, as a member of staff.
+    pub fn sees_buyers(&self) -> bool {
+        self.sees_secrets
+    }
+
+    /// Returns whether the caller gets the codes of prices and discounts, in a show on whose staff they are.
     pub fn sees_codes(&self) -> bool {
         self.sees_secrets
     }

@@ -29,7 +29,7 @@ pub(super) fn ids(PathTexts(show, order): &PathTexts) -> Result<(ShowId, OrderId
     Ok((path_id(show, "id")?, path_id(order, "orderId")?))
 }
 
-/// `POST /api/shows/:id/orders/:orderId/refund`: refunds this show's part of an order. The body has `ticketIds` or
+/// `POST /api/shows/:id/orders/:orderId/refund`: refunds this date's part of an order. The body has `ticketIds` or
 /// `amount`; without a body, all that is left is refunded. For an issued order, it records that the caller has repaid
 /// the money. For the organiser and managers. Requires cluster version 7.
 #[utoipa::path(

@@ -12,6 +12,7 @@ mod orders;
 mod totals;
 mod view;
 
+pub use self::view::{is_of_box_office, respond_to_staff};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::wire::error::code_groups::{ENDED_ORDERS, OUT_OF_STOCK, REFUNDS};
 

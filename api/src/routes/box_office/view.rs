@@ -1,5 +1,5 @@
 //! Who may read a show's orders, and an order as the show's staff see it: with its buyer, and without the lines of
-//! other shows.
+//! other shows. By its id alone, staff read an issued order with all its dates.
 
 use std::borrow::Cow;
 
@@ -10,9 +10,11 @@ use holdfast_ledger::entities::{Order, Permission, Principal, Show};
 use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, LastShow};
+use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
-use http::StatusCode;
+use http::{HeaderMap, StatusCode, header};
+use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::session::Caller;
@@ -20,7 +22,7 @@ use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::versions;
 use crate::wire::error::{ApiError, refused};
-use crate::wire::headers::{json, marked};
+use crate::wire::headers::{Tag, json, marked};
 
 /// Returns a show, if the caller may do this for its organiser. The read is linearizable, so later reads of the request
 /// need not contact the leader.
@@ -72,6 +74,14 @@ impl Reader {
     }
 }
 
+/// The lines of an order that staff get.
+#[derive(Clone, Copy)]
+enum Lines {
+    OfShow(ShowId),
+    /// Those of all the organiser's shows.
+    OfOrganiser(UserId),
+}
+
 /// An order, with what a show's staff see beside it.
 pub struct ShowOrder {
     id: OrderId,
@@ -89,23 +99,31 @@ pub struct ShowOrder {
 
 impl ShowOrder {
     pub fn read(state: &Ledger, reader: Reader, order: (OrderId, Order)) -> Result<ShowOrder, StoreError> {
-        ShowOrder::read_after(state, LastShow::default(), reader, order)
+        ShowOrder::read_after(state, LastShow::default(), reader.principal, Lines::OfShow(reader.show), order)
     }
 
     fn read_after(
         state: &Ledger,
         last_show: LastShow,
-        reader: Reader,
+        principal: Principal,
+        lines: Lines,
         (id, order): (OrderId, Order),
     ) -> Result<ShowOrder, StoreError> {
         let address = |user: UserId| -> Result<Option<String>, StoreError> {
             Ok(query::personal(state, user)?.map(|personal| personal.email).filter(|email| !email.is_empty()))
         };
-        let (show, mut own, mut organiser) = (reader.show, Vec::new(), None);
+        let (mut own, mut organiser) = (Vec::new(), None);
         let details = OrderDetails::read_after(state, last_show, &[(id, &order)])?;
         for line in &order.lines {
-            let Some(ticket) = details.ticket(line.ticket).filter(|it| it.show == Some(show)) else { continue };
-            if ticket.allocation.is_none() && ticket.seller != query::workplace(state, reader.principal)? {
+            let Some(ticket) = details.ticket(line.ticket) else { continue };
+            let is_own = match lines {
+                Lines::OfShow(show) => {
+                    ticket.show == Some(show)
+                        && (ticket.allocation.is_some() || ticket.seller == query::workplace(state, principal)?)
+                }
+                Lines::OfOrganiser(organiser) => ticket.allocation.is_some() && ticket.seller == organiser,
+            };
+            if !is_own {
                 continue;
             }
             organiser = Some(ticket.seller);
@@ -115,8 +133,7 @@ impl ShowOrder {
         }
         let email = address(order.user)?;
         let issued_by = order.issued.map_or(Ok(None), |issued| address(issued.staff))?;
-        let may_refund =
-            organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::Refunds))?;
+        let may_refund = organiser.map_or(Ok(false), |it| query::may(state, principal, it, Permission::Refunds))?;
         let payment = order.payments.last().map_or(Ok(None), |id| query::payment(state, *id))?;
         let awaits_capture = payment.is_some_and(|payment| !payment.is_captured());
         Ok(ShowOrder { id, order, details, own, email, issued_by, may_refund, awaits_capture, hides_people: false })
@@ -126,6 +143,19 @@ impl ShowOrder {
     pub fn find(state: &Ledger, reader: Reader, id: OrderId) -> Result<Option<ShowOrder>, StoreError> {
         let order = query::order_of_show(state, reader.show, id)?;
         order.map(|order| ShowOrder::read(state, reader, (id, order))).transpose()
+    }
+
+    /// Returns an issued order or a hold with all its dates. `None` unless the caller is on the staff that may find it.
+    fn on_all_dates(state: &Ledger, principal: Principal, id: OrderId) -> Result<Option<ShowOrder>, StoreError> {
+        let Some(order) = query::order(state, id)?.filter(is_of_box_office) else { return Ok(None) };
+        // Tickets are exchanged only within a production, so all dates have one organiser.
+        let show = order.shows.first().map_or(Ok(None), |show| query::show(state, *show))?;
+        let Some(organiser) = show.and_then(|show| show.organiser) else { return Ok(None) };
+        if !query::may(state, principal, organiser, Permission::FindOrders)? {
+            return Ok(None);
+        }
+        ShowOrder::read_after(state, LastShow::default(), principal, Lines::OfOrganiser(organiser), (id, order))
+            .map(Some)
     }
 
     pub fn view(&self, now_ms: u64, extensions_max: u32) -> OrderView<'_> {
@@ -172,6 +202,36 @@ pub fn respond(status: StatusCode, seen: &Reading<Option<ShowOrder>>) -> Result<
     Ok(json(status, &order.view(seen.now_ms, seen.extensions_max), seen.index))
 }
 
+/// Returns whether staff have issued or held an order.
+pub fn is_of_box_office(order: &Order) -> bool {
+    order.issued.is_some() || order.is_hold()
+}
+
+/// Responds with an issued order or a hold on all its dates. `None` unless the caller may see it as a member of staff.
+pub async fn respond_to_staff(
+    app: &App,
+    caller: &Caller,
+    id: OrderId,
+    headers: &HeaderMap,
+) -> Result<Option<Response>, ApiError> {
+    if !caller.sees_buyers() {
+        return Ok(None);
+    }
+    // Only a linearizable read is sure to see a removal from the staff.
+    let seen =
+        app.read(Consistency::Linearizable, |state| ShowOrder::on_all_dates(state, caller.principal(), id)).await?;
+    let Some(found) = &seen.value else { return Ok(None) };
+    let for_staff = codec::encode(&(&found.own, &found.email, &found.issued_by, found.may_refund));
+    let parts = [found.order.deadline_ms, found.details.digest(), seen.extensions_max.into(), xxh3_64(&for_staff)];
+    let tag = Tag::of(found.order.version).with(&parts).weak();
+    if let Some(response) = tag.not_modified(headers, seen.index) {
+        return Ok(Some(response));
+    }
+    let mut response = respond(StatusCode::OK, &seen)?;
+    response.headers_mut().insert(header::ETAG, tag.value());
+    Ok(Some(response))
+}
+
 /// Responds with the order that a command has issued or changed.
 pub async fn respond_to_command(
     app: &App,
@@ -186,14 +246,15 @@ pub async fn respond_to_command(
         let organiser = show.as_ref().and_then(|show| show.organiser);
         let is_staff =
             organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::FindOrders))?;
-        let order = match organiser {
-            Some(_) => query::order_of_show(state, reader.show, id)?,
-            // A seller has refunded their loose tickets.
-            None => query::order(state, id)?,
+        let Some(order) = query::order(state, id)? else { return Ok(None) };
+        let lines = match organiser {
+            // An exchange has moved all tickets to other dates since the command was first sent.
+            Some(organiser) if !order.shows.contains(&reader.show) => Lines::OfOrganiser(organiser),
+            _ => Lines::OfShow(reader.show),
         };
         let last_show = show.map(|show| LastShow::new(reader.show, show)).unwrap_or_default();
-        let order = order.map(|order| ShowOrder::read_after(state, last_show, reader, (id, order))).transpose()?;
-        Ok(order.map(|order| ShowOrder { hides_people: !is_staff, ..order }))
+        let order = ShowOrder::read_after(state, last_show, reader.principal, lines, (id, order))?;
+        Ok(Some(ShowOrder { hides_people: !is_staff, ..order }))
     };
     let seen = app.read_own(done.index, read).await?;
     Ok(marked(respond(status, &seen)?, done.replayed))

@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Command, DiscountChange};
-use holdfast_ledger::entities::{Discount, Permission, Reduction, TaxRate};
+use holdfast_ledger::entities::{Discount, DiscountCode, Permission, Reduction, TaxRate};
 use holdfast_ledger::id::{DiscountId, UserId};
 use holdfast_ledger::limits::{
     CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX, CODES_PER_DISCOUNT_MAX, DISCOUNT_NAME_CHARS_MAX,
@@ -37,6 +37,8 @@ use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, Prob
 const ALPHABET: &[u8] = b"23456789ABCDEFGHJKMNPQRSTUVWXYZ";
 /// About 49 bits.
 const RANDOM_CODE_CHARS: usize = 10;
+/// A page of the list ends with the discount at which it has this many codes.
+const CODES_PER_PAGE: usize = 20_000;
 
 /// A discount. Give `percent`, or `amount` with `currency`; and `codes` or `generate`.
 #[derive(Deserialize, ToSchema)]
@@ -150,13 +152,13 @@ impl DiscountBody<'_> {
     }
 }
 
-fn view(state: &Ledger, id: DiscountId, discount: Discount) -> Result<DiscountView, StoreError> {
+fn view(id: DiscountId, discount: Discount, codes: Vec<DiscountCode>) -> DiscountView {
     let (percent, amount, currency) = match discount.reduction {
         Reduction::Percent { thousandths } => (Some(TaxRate(thousandths).to_string()), None, None),
         Reduction::Amount { minor, currency } => (None, Some(Price::new(minor, currency)), Some(currency)),
     };
-    let codes = query::discount_codes(state, id)?.into_iter().filter(|row| !row.code.is_empty());
-    Ok(DiscountView {
+    let codes = codes.into_iter().filter(|row| !row.code.is_empty());
+    DiscountView {
         id,
         name: discount.name,
         percent,
@@ -167,11 +169,33 @@ fn view(state: &Ledger, id: DiscountId, discount: Discount) -> Result<DiscountVi
         production_id: discount.production,
         categories: discount.categories,
         codes: codes.map(|row| CodeView { code: String::from(&*row.code), taken: row.taken }).collect(),
-    })
+    }
 }
 
 fn find(state: &Ledger, organiser: UserId, id: DiscountId) -> Result<Option<DiscountView>, StoreError> {
-    query::discount(state, organiser, id)?.map(|discount| view(state, id, discount)).transpose()
+    let Some(discount) = query::discount(state, organiser, id)? else { return Ok(None) };
+    Ok(Some(view(id, discount, query::discount_codes(state, id)?)))
+}
+
+fn page(
+    state: &Ledger,
+    organiser: UserId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<DiscountView>, StoreError> {
+    let Page { rows: discounts, mut next } = query::discounts(state, organiser, after, limit)?;
+    let mut rows = Vec::new();
+    let mut codes_read = 0;
+    for (id, discount) in discounts {
+        if codes_read >= CODES_PER_PAGE {
+            next = query::discounts(state, organiser, after, rows.len())?.next;
+            break;
+        }
+        let codes = query::discount_codes(state, id)?;
+        codes_read += codes.len();
+        rows.push(view(id, discount, codes));
+    }
+    Ok(Page { rows, next })
 }
 
 fn respond(status: StatusCode, seen: Reading<Option<DiscountView>>) -> Result<Response, ApiError> {
@@ -202,7 +226,7 @@ async fn saved(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> R
 }
 
 /// `GET /api/organisers/me/discounts`: returns the discounts of the organiser for whom the caller works, the newest
-/// first. Requires cluster version 10.
+/// first. A page ends early once it has 20,000 codes. Requires cluster version 10.
 #[utoipa::path(
     get, path = "/api/organisers/me/discounts", tag = "organisers", security(("session" = [])), params(PageQuery),
     responses(
@@ -212,11 +236,7 @@ async fn saved(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> R
 )]
 pub async fn list_discounts(State(app): State<App>, caller: Caller, paging: Paging) -> Result<Response, ApiError> {
     let organiser = organiser(&app, &caller, paging.freshness).await?;
-    let read = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let Page { rows, next } = query::discounts(state, organiser, after, limit)?;
-        let rows = rows.into_iter().map(|(id, discount)| view(state, id, discount));
-        Ok(Page { rows: rows.collect::<Result<Vec<_>, _>>()?, next })
-    };
+    let read = |state: &Ledger, after: Option<&Cursor>, limit| page(state, organiser, after, limit);
     Ok(paging.respond(&paging.read(&app, read).await?, |view| view))
 }
 
@@ -231,7 +251,7 @@ pub async fn list_discounts(State(app): State<App>, caller: Caller, paging: Pagi
             headers(("Location" = String, description = "The discount")),
         ),
         (status = 404, description = "There is no such production", body = Problem),
-        (status = 409, description = "The organiser has one of the codes, or would have too many", body = Problem),
+        (status = 409, description = "The organiser has one of the codes, or would have too many codes or discounts", body = Problem),
     )
 )]
 pub async fn create_discount(
@@ -244,7 +264,9 @@ pub async fn create_discount(
     let (discount, codes) = body.parse_known::<DiscountBody>()?.read()?;
     limited.bulk_rows(&app, &caller, codes.len()).await?;
     let command = Command::CreateDiscount { discount: Box::new(discount), codes, tagged: Default::default() };
-    let done = idempotency::once_for(&app, &caller, &headers, &[b"discount", body.bytes()].concat(), command).await??;
+    let request =
+        idempotency::request_with_body(&app, &caller, &headers, &body, |body| [b"discount", body].concat()).await?;
+    let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     saved(&app, &caller, StatusCode::CREATED, &done).await
 }
 

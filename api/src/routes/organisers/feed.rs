@@ -11,28 +11,51 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
 use crate::extract::{QueryOf, acting, paging};
 use crate::routes::events::cluster;
+use crate::versions;
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
 
-#[derive(Deserialize, IntoParams)]
+#[derive(Default, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct FeedQuery {
     /// The `cursor` of the last page, or `now` to skip all events so far. Default: before the oldest retained event.
     cursor: Option<String>,
-    /// Types of the events of tickets, orders, refunds, shows and categories, separated by commas. Default: all.
-    #[serde(rename = "eventTypes")]
-    #[param(value_type = Option<Vec<crate::wire::choices::EventTypeName>>, style = Form, explode = false)]
+    /// Types of the events of tickets, orders, refunds, shows and categories, separated by commas or as a repeated
+    /// parameter. Default: all.
+    #[param(rename = "eventTypes", value_type = Option<Vec<crate::wire::choices::EventTypeName>>, style = Form, explode = false)]
     event_types: Option<String>,
     /// The number of events in a page, 1 to 100. Default: 100.
     limit: Option<String>,
+}
+
+impl FeedQuery {
+    /// Reads the parameters, of which only `eventTypes` may be repeated.
+    fn read(pairs: Vec<(String, String)>) -> Result<FeedQuery, ApiError> {
+        let mut query = FeedQuery::default();
+        for (name, value) in pairs {
+            let earlier = match name.as_str() {
+                "cursor" => query.cursor.replace(value),
+                "limit" => query.limit.replace(value),
+                "eventTypes" => {
+                    let all = query.event_types.take().map_or(value.clone(), |earlier| format!("{earlier},{value}"));
+                    query.event_types.replace(all)
+                }
+                _ => None,
+            };
+            if earlier.is_some() {
+                return Err(ApiError::bad_field("query", "malformed_query", format!("{name} is given twice")));
+            }
+        }
+        Ok(query)
+    }
 }
 
 /// A page of an organiser's events, in order.
@@ -58,13 +81,17 @@ enum Start {
     After {
         lineage: u16,
         seq: u64,
+        /// `false` if the cursor names another cluster. A restore also begins another.
+        is_here: bool,
     },
 }
 
 impl Start {
-    fn read(cursor: &str) -> Option<Start> {
-        let Some((lineage, seq)) = cursor.split_once('-') else { return (cursor == "now").then_some(Start::Now) };
-        Some(Start::After { lineage: lineage.parse().ok()?, seq: seq.parse().ok()? })
+    /// Reads `now`, or `LINEAGE-SEQ-CLUSTER`. A cursor from before cluster version 11 lacks its last part.
+    fn read(cursor: &str, cluster: &str) -> Option<Start> {
+        let Some((lineage, rest)) = cursor.split_once('-') else { return (cursor == "now").then_some(Start::Now) };
+        let (seq, named) = rest.split_once('-').unwrap_or((rest, cluster));
+        Some(Start::After { lineage: lineage.parse().ok()?, seq: seq.parse().ok()?, is_here: named == cluster })
     }
 
     /// Returns the number of the event before the page, or why the reader cannot continue.
@@ -73,7 +100,7 @@ impl Start {
         match self {
             Start::Oldest => Ok(meta.outbox_first - 1),
             Start::Now => Ok(meta.event_seq),
-            Start::After { lineage, seq } if lineage != meta.lineage || seq > meta.event_seq => {
+            Start::After { lineage, seq, is_here } if !is_here || lineage != meta.lineage || seq > meta.event_seq => {
                 Err("This cursor is from before a restore, or from another shop; reload everything")
             }
             Start::After { seq, .. } if seq < meta.outbox_first - 1 => {
@@ -117,7 +144,11 @@ impl Feed {
             events.extend(event.part_for(self.organiser, &own));
         }
         let meta = state.meta();
-        Ok(FeedPage { events, cursor: format!("{}-{seq}", meta.lineage), has_more: seq < meta.event_seq })
+        let cursor = match versions::has_shop_cursors(meta.version) {
+            true => format!("{}-{seq}-{}", meta.lineage, self.cluster),
+            false => format!("{}-{seq}", meta.lineage),
+        };
+        Ok(FeedPage { events, cursor, has_more: seq < meta.event_seq })
     }
 }
 
@@ -138,19 +169,21 @@ fn event_types(names: Option<&str>) -> Result<Vec<EventType>, ApiError> {
     get, path = "/api/organisers/me/events", tag = "organisers", security(("session" = [])), params(FeedQuery),
     responses(
         (status = 200, description = "A page of events", body = FeedPage),
-        (status = 410, description = "The cursor is too old, or from before a restore", body = Problem),
+        (status = 410, description = "The cursor is too old, from before a restore, or from another shop", body = Problem),
     )
 )]
 pub async fn own_events(
     State(app): State<App>,
     caller: Caller,
-    QueryOf(query): QueryOf<FeedQuery>,
+    QueryOf(pairs): QueryOf<Vec<(String, String)>>,
 ) -> Result<Response, ApiError> {
-    let start = query.cursor.as_deref().map_or(Some(Start::Oldest), Start::read);
+    let query = FeedQuery::read(pairs)?;
+    let cluster = cluster(&app);
+    let start = query.cursor.as_deref().map_or(Some(Start::Oldest), |cursor| Start::read(cursor, &cluster));
     let start =
         start.ok_or_else(|| ApiError::bad_field("cursor", "invalid", "cursor must be that of a page, or now"))?;
     let feed = Feed {
-        cluster: cluster(&app),
+        cluster,
         event_types: event_types(query.event_types.as_deref())?,
         limit: query.limit.as_deref().map_or(Ok(PAGE_ROWS_MAX), |limit| paging::limit(Some(limit)))?,
         organiser: acting::workplace(&app, &caller, Permission::Shows, Consistency::Linearizable).await?,

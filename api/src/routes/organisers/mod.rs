@@ -31,6 +31,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(discounts::list_discounts), Need::Sell, Load::Exempt)
         .route(routes!(discounts::create_discount), Need::Sell, Load::Exempt)
         .errors(&["code_exists production_not_found production_not_yours shows_not_ready too_many_codes"])
+        .errors(&["too_many_discounts"])
         .route(routes!(discounts::show_discount), Need::Sell, Load::Exempt)
         .errors(&["discount_not_found"])
         .route(routes!(discounts::change_discount), Need::Sell, Load::Exempt)

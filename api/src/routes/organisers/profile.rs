@@ -174,7 +174,8 @@ pub async fn put_profile(
 ) -> Result<Response, ApiError> {
     let organiser = acting::workplace(&app, &caller, Permission::Shows, Consistency::Linearizable).await?;
     let saved = app.read(Consistency::Stale, |state| query::profile(state, organiser)).await?.value;
-    let request = [b"profile", body.bytes()].concat();
+    let request =
+        idempotency::request_with_body(&app, &caller, &headers, &body, |body| [b"profile", body].concat()).await?;
     let edit = body.without_read_only::<ProfileBody, ProfileView>().parse_known::<ProfileBody>()?.edit()?;
     let contact = edit.contact_email.as_ref().or(saved.as_ref().map(|saved| &saved.details.contact_email));
     if saved.as_ref().and_then(Profile::confirmed_contact).unwrap_or_default() != contact.map_or("", String::as_str) {

@@ -144,13 +144,15 @@ pub struct SaleRefundView {
     pub order_id: OrderId,
 }
 
-/// `POST /api/sales/orders/:id/refund`: refunds the seller's loose tickets in an order. The body has `ticketIds` or
-/// `amount`; without a body, all that is left is refunded.
+/// `POST /api/sales/orders/:id/refund`: refunds an issued order on all its dates, or the seller's loose tickets in an
+/// order. The body has `ticketIds` or `amount`; without a body, all that is left is refunded. For an issued order, it
+/// records that the caller has repaid the money, without a body also what a cancellation owes. That is for the organiser
+/// and managers, and requires cluster version 11.
 #[utoipa::path(
     post, path = "/api/sales/orders/{id}/refund", tag = "tickets", security(("session" = [])),
     params(IdempotencyParam), request_body = Option<RefundBody>,
     responses(
-        (status = 202, description = "The refund is owed; the sale lists it once it is done", body = SaleRefundView),
+        (status = 202, description = "The refund is owed or done; the sale lists it once it is done", body = SaleRefundView),
         (status = 409, description = "Nothing was charged, or less is left; no money moves", body = Problem),
     )
 )]

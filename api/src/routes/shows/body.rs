@@ -3,7 +3,7 @@
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{ChangeFields, DateDetails, ShowChange};
-use holdfast_ledger::entities::{Question, Show, ShowDetails, ShowFields, TaxRate, TaxRateError};
+use holdfast_ledger::entities::{Question, Show, ShowDetails, ShowFields, ShowStatus, TaxRate, TaxRateError};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX};
 use holdfast_ledger::money::Currency;
@@ -18,6 +18,8 @@ use crate::wire::shapes::{CurrencyCode, EntityId, Time};
 
 /// The maximum of the per-buyer ticket limit.
 const TICKETS_PER_BUYER_MAX: u32 = 10_000;
+/// The longest time before its show at which a sale can start, and still follow that show's start.
+const FOLLOWING_SALE_MS_MAX: u64 = 2 * 24 * 3_600_000;
 
 /// The details of a show. A new show needs `name`, `venue`, `timeZone`, `startsAt` and `currency`.
 #[derive(Deserialize, ToSchema)]
@@ -90,6 +92,10 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     sale_starts_at: Raw<'a>,
+    /// `true`: a sale that has not begun, and starts within two days of the show, moves with a new start, unless
+    /// `saleStartsAt` is sent too. Other dates keep their sales. With `allDates`, it requires cluster version 11.
+    #[schema(value_type = Option<bool>)]
+    sale_follows_start: Raw<'a>,
     /// Without it, the sale ends when the show starts.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
@@ -146,7 +152,7 @@ impl ShowBody<'_> {
     }
 
     /// Returns this change of a show.
-    pub fn change(&self, show: &Show) -> Result<(ShowChange, ChangeFields), ApiError> {
+    pub fn change(&self, show: &Show, now_ms: u64, all_dates: bool) -> Result<(ShowChange, ChangeFields), ApiError> {
         let mut errors = FieldErrors::default();
         if self.currency.is_some() && self.currency() != Some(show.currency) {
             errors.add("currency", "currency_differs", "A show keeps its currency");
@@ -154,6 +160,9 @@ impl ShowBody<'_> {
         let saved = DateDetails { details: show.details.clone(), extras: show.extras.clone(), production: None };
         let is_correction = errors.flag(self.is_correction, "isCorrection");
         let mut date = self.applied_to_date(saved, is_correction, &mut errors);
+        let follows = errors.flag(self.sale_follows_start, "saleFollowsStart") && self.sale_starts_at.is_none();
+        let moved_sale_ms = following_sale_ms(show, date.details.starts_ms, now_ms).filter(|_| follows);
+        date.details.sale_starts_ms = moved_sale_ms.or(date.details.sale_starts_ms);
         let rate = self.tax_rate.map(|_| tax_rate(filled(self.tax_rate), &mut errors).unwrap_or_default());
         let tax_rate = rate.filter(|rate| *rate != show.tax_rate());
         let mut questions = questions::read(self.questions, &show.all_questions(), &mut errors);
@@ -167,8 +176,13 @@ impl ShowBody<'_> {
         let is_flag =
             |it: &[Question]| show.tagged.questions.is_none() && it.iter().all(|it| *it == Question::implied());
         let questions = questions.filter(|questions| *questions != show.questions() && !is_flag(questions));
-        let tagged =
-            ChangeFields { tax_rate, questions, is_correction: is_correction.then_some(()), ..ChangeFields::default() };
+        let tagged = ChangeFields {
+            tax_rate,
+            questions,
+            is_correction: is_correction.then_some(()),
+            sale_has_followed: (all_dates && moved_sale_ms.is_some()).then_some(()),
+            ..ChangeFields::default()
+        };
         let is_other_event = errors.flag(self.is_other_event, "isOtherEvent");
         errors.settle(Some((ShowChange { date, is_other_event, terms: None }, tagged)))
     }
@@ -261,6 +275,14 @@ impl ShowBody<'_> {
         details.transfers_end_ms = time(self.transfers_end_at, "transfersEndAt", shifted(details.transfers_end_ms));
         details.sale_starts_ms = time(self.sale_starts_at, "saleStartsAt", details.sale_starts_ms);
     }
+}
+
+/// Returns the start of a sale that follows its show to `starts_ms`. `None` if it stays.
+fn following_sale_ms(show: &Show, starts_ms: u64, now_ms: u64) -> Option<u64> {
+    let (was_ms, sale_ms) = (show.details.starts_ms, show.details.sale_starts_ms?);
+    let has_begun = show.status != ShowStatus::Draft && sale_ms <= now_ms;
+    let follows = starts_ms != was_ms && !has_begun && sale_ms + FOLLOWING_SALE_MS_MAX >= was_ms;
+    follows.then(|| (sale_ms + starts_ms).saturating_sub(was_ms))
 }
 
 /// Reads a percentage: a number, or a string as people type it.

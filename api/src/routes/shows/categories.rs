@@ -237,7 +237,8 @@ pub async fn create(
     let edit = sent.edit(&Target { app: &app, show: &show, saved: &defaults, is_new: true })?;
     let priced = edit.applied(defaults).map_err(|refusal| refused(&refusal, 0))?;
     let command = priced.command(id, None, meaning.dates(query.is_set()), app.cluster_version());
-    let request = codec::encode(&(id, None::<CategoryId>, query.is_set(), body.bytes()));
+    let covered = |body: &[u8]| codec::encode(&(id, None::<CategoryId>, query.is_set(), body)).to_vec();
+    let request = idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?;
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     respond(&app, StatusCode::CREATED, &show, &done).await
 }
@@ -259,7 +260,8 @@ pub async fn change(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (id, category): (ShowId, CategoryId) = (path_id(&id, "id")?, path_id(&category, "categoryId")?);
-    let request = codec::encode(&(id, Some(category), query.is_set(), body.bytes()));
+    let covered = |body: &[u8]| codec::encode(&(id, Some(category), query.is_set(), body)).to_vec();
+    let request = idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?;
     let is_as_read = body.parse::<RawObject>().is_ok_and(|members| members.contains_key("seated"));
     let body = body.without_read_only::<CategoryBody, CategoryView>();
     let (sent, version) = (body.parse_known::<CategoryBody>()?, if_match(&headers)?);

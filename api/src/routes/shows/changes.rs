@@ -68,6 +68,9 @@ pub struct MoveBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
+    /// `true`: a sale that has not begun, and starts within two days of the show, moves with a new start.
+    #[schema(value_type = Option<bool>)]
+    sale_follows_start: Raw<'a>,
     #[schema(value_type = Option<Time>)]
     doors_at: Raw<'a>,
     #[schema(value_type = Option<String>)]
@@ -188,7 +191,7 @@ pub async fn relocate(
     let (sent, id, expected) = (body.parse_known::<MoveBody>()?, path_id(&id, "id")?, if_match(&headers)?);
     let show = own_show(&app, &caller, id).await?;
     check_published(id, &show)?;
-    let (change, tagged) = body.parse::<ShowBody>()?.change(&show)?;
+    let (change, tagged) = body.parse::<ShowBody>()?.change(&show, app.now_s() * 1_000, false)?;
     let (details, now_ms, mut errors) = (&change.date.details, app.now_s() * 1_000, FieldErrors::default());
     let zone = details.zone.as_deref().and_then(|name| Zone::read(name).ok());
     let refunds_end_ms = errors.time_ms(filled(sent.refunds_until), "refundsUntil", zone.as_ref());
@@ -203,7 +206,9 @@ pub async fn relocate(
     }
     // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request
     // instead.
-    let key = idempotency::key(&headers, &codec::encode(&("move", id, expected, body.bytes())))?;
+    let covered = |body: &[u8]| codec::encode(&("move", id, expected, body)).to_vec();
+    let key =
+        idempotency::key(&headers, &idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?)?;
     let change = ShowChange { terms: Some(MoveTerms { refunds_end_ms, message }), ..change };
     let command = revision(&app, (id, &show), expected, (change, tagged), false).await?;
     let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;

@@ -145,7 +145,7 @@ pub async fn show(
     QueryOf(given): QueryOf<CodeQuery>,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
-    let code = given.checked(&app, limited, id).await?;
+    let code = given.checked(&app, identity.caller(), limited, id).await?;
     let find = |state: &Ledger| {
         let detailed = Detailed::read(&app, state, id, identity.caller())?;
         detailed.map(|detailed| Ok((detailed.related(state)?, detailed.with_code(state, code)?))).transpose()
@@ -210,16 +210,20 @@ pub async fn revise(
     let body = body.without_read_only::<ShowBody, ShowView>();
     let (sent, id, expected) = (body.parse_known::<ShowBody>()?, path_id(&id, "id")?, if_match(&headers)?);
     let show = own_show(&app, &caller, id).await?;
-    let mut change = sent.change(&show)?;
+    let mut change = sent.change(&show, app.now_s() * 1_000, query.is_set())?;
     if let Some(questions) = &mut change.1.questions {
         super::questions::name_categories(&app, &show, questions).await?;
     }
     meaning.adapt(&app, &show, &mut change, query.is_set());
     // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request
     // instead.
-    let mut request = codec::encode(&(id, expected, body.bytes())).to_vec();
-    request.extend(query.is_set().then_some(1));
-    let key = idempotency::key(&headers, &request)?;
+    let covered = |body: &[u8]| {
+        let mut request = codec::encode(&(id, expected, body)).to_vec();
+        request.extend(query.is_set().then_some(1));
+        request
+    };
+    let key =
+        idempotency::key(&headers, &idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?)?;
     let command = revision(&app, (id, &show), expected, change, query.is_set()).await?;
     let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;
     changed(&app, &caller, StatusCode::OK, id, &done).await

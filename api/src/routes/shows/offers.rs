@@ -90,7 +90,7 @@ pub async fn list(
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let (id, quantity) = (path_id(&id, "id")?, query.quantity()?);
-    let code = given.checked(&app, limited, id).await?;
+    let code = given.checked(&app, identity.caller(), limited, id).await?;
     let seen = found(app.read(freshness, |state| best_of_each(state, id, identity.caller(), (quantity, code))).await?)?;
     let offers: Vec<SeatOffer> = seen.value.iter().map(SeatOffer::new).collect();
     Ok(json(StatusCode::OK, &offers, seen.index))

@@ -1,7 +1,9 @@
 //! Cancelling and moving a show, and writing to its buyers.
 
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::Roles;
 use holdfast_testkit::client::Client;
+use holdfast_testkit::clock;
 use holdfast_testkit::network::SHARED_URL;
 use serde_json::{Value, json};
 
@@ -170,4 +172,53 @@ async fn the_rules_after_a_sale_follow_a_move() {
     assert_eq!(json!(fields), wanted);
     let shown = show.send("PATCH", "", json!({"city": null, "resaleAllowed": null, "refundsEndAt": null})).await.body;
     assert_eq!(json!(["city", "resaleAllowed", "refundsEndAt"].map(|name| &shown[name])), json!([null, true, null]));
+}
+
+/// Publishes a show with these details, which name the start of its sale.
+async fn selling_from(organiser: &Client, members: Value) -> Show {
+    let mut show = Show::draft(organiser, members).await;
+    show.category(json!({"name": "Floor", "price": 20, "capacity": 9})).await;
+    show.publish().await;
+    show
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_late_sale_follows_the_start_only_on_request() {
+    const LATE: &str = "2099-06-25T02:10:00.000Z";
+    const EARLY: &str = "2099-06-25T02:09:00.000Z";
+    let organiser = Client::new().await;
+    let follow = |starts: &str| json!({"startsAt": starts, "saleFollowsStart": true});
+    for (sale, method, path, change, expected) in [
+        (LATE, "POST", "/move", follow(LATER), json!("2099-07-02T02:10:00.000Z")),
+        (LATE, "PATCH", "", follow("2099-06-20T02:10:00Z"), json!("2099-06-18T02:10:00.000Z")),
+        (EARLY, "POST", "/move", follow(LATER), json!(EARLY)),
+        (LATE, "POST", "/move", json!({"startsAt": LATER}), json!(LATE)),
+        (LATE, "PATCH", "", json!({"startsAt": LATER, "saleFollowsStart": false}), json!(LATE)),
+        (LATE, "PATCH", "", json!({"startsAt": LATER, "saleFollowsStart": true, "saleStartsAt": LATE}), json!(LATE)),
+        (LATE, "PATCH", "", json!({"startsAt": LATER, "saleFollowsStart": true, "saleStartsAt": null}), Value::Null),
+    ] {
+        let mut show = selling_from(&organiser, json!({"saleStartsAt": sale})).await;
+        show.send(method, path, change.clone()).await.is(if method == "POST" { 202 } else { 200 });
+        assert_eq!(show.send("GET", "", Value::Null).await.body["saleStartsAt"], expected, "{sale} {change}");
+    }
+
+    let [begun, tomorrow] = [clock::now_ms() - 60_000, clock::now_ms() + 86_400_000].map(rfc3339);
+    let mut show = selling_from(&organiser, json!({"startsAt": tomorrow, "saleStartsAt": begun})).await;
+    assert_eq!(show.send("PATCH", "", follow(LATER)).await.is(200).body["saleStartsAt"], json!(begun));
+}
+
+#[tokio::test(start_paused = true)]
+async fn other_dates_keep_their_sales_when_one_follows_its_start() {
+    const SALE: &str = "2099-06-26T02:10:00.000Z";
+    let organiser = Client::new().await;
+    let mut first = selling_from(&organiser, json!({"saleStartsAt": SALE})).await;
+    let production = first.send("GET", "", Value::Null).await.body["productionId"].clone();
+    let mut second = selling_from(&organiser, json!({"saleStartsAt": SALE, "productionId": production})).await;
+    let change = json!({"startsAt": LATER, "saleFollowsStart": true, "description": "Loud"});
+    assert_eq!(
+        first.send("PATCH", "?allDates=true", change).await.is(200).body["saleStartsAt"],
+        "2099-07-03T02:10:00.000Z"
+    );
+    let other = second.send("GET", "", Value::Null).await.body;
+    assert_eq!([&other["saleStartsAt"], &other["description"]], [SALE, "Loud"]);
 }

@@ -1,9 +1,11 @@
 //! Discount codes, and the second steps of a discounted order.
 
+use holdfast_ledger::command::Command;
 use holdfast_testkit::client::{Client, NO_SUCH_ID};
 use holdfast_testkit::old_cluster::at_version;
 use holdfast_testkit::refunds::capture;
 use holdfast_testkit::shows::{Show, each, rejected, segment};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 const DISCOUNTS: &str = "/api/organisers/me/discounts";
@@ -160,4 +162,21 @@ async fn discounts_wait_for_version_10() {
     let issue = json!({"quantity": 1, "method": "cash", "code": "owl"});
     assert_eq!(show.send("POST", "/issue", issue).await.code(), "version_too_low");
     node.shutdown().await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_page_of_discounts_ends_after_20000_codes() {
+    let world = World::fresh().await;
+    let mut organiser = Client::signed_up(&world.url).await;
+    let user = organiser.user_id().await.parse().unwrap();
+    world.as_system(Command::SetOrganiser { user, approved: true, shows_max: None }).await;
+    for number in 0..21 {
+        let discount =
+            json!({"name": number.to_string(), "percent": 5, "generate": if number == 0 { 1 } else { 1_000 }});
+        organiser.post(DISCOUNTS, discount).await.is(201);
+    }
+    let first = organiser.get(DISCOUNTS).await.is(200);
+    assert_eq!(each(&first.body, "name").len(), 20);
+    let rest = organiser.get(&format!("{DISCOUNTS}?cursor={}", first.header("x-next-cursor"))).await.is(200);
+    assert_eq!(each(&rest.body, "name"), ["0"]);
 }

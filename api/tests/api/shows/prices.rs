@@ -191,6 +191,27 @@ async fn different_wrong_codes_are_limited_by_address_on_every_route() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn whoever_may_list_the_codes_has_no_limit_on_wrong_ones() {
+    let (mut show, _) = club(json!({}), json!([{"name": "Fans", "price": 12, "code": "fans"}])).await;
+    let (others, _) = club(json!({}), json!([])).await;
+    let rate_limits = RateLimits { guesses: Quota { requests: 3, window_s: 1_000_000 }, ..RateLimits::default() };
+    let trusted_proxies = TrustedProxies::parse(&["127.0.0.1".into()]).unwrap();
+    let url = World::shared().await.with(Settings { rate_limits, trusted_proxies, ..settings() });
+    let keys = [show.organiser.key(&["sell"]).await, show.organiser.key(&["read"]).await];
+    let [mut server, mut partner] = keys.map(|key| key.at(&url).with("x-forwarded-for", "198.51.100.7"));
+    for typo in 0..5 {
+        server.get(&show.path(&format!("?code={typo}"))).await.is(200);
+    }
+    partner.get(&show.path("?code=fans")).await.is(200);
+    for typo in 0..5 {
+        partner.get(&show.path(&format!("?code={typo}"))).await;
+    }
+    partner.get(&show.path("?code=fans")).await.is(429);
+    server.get(&show.path("/offers?code=fans")).await.is(200);
+    server.get(&others.path("?code=fans")).await.is(429);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_category_names_its_current_price_and_an_order_gets_it() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let prices = json!([{"name": "Early bird", "price": 10, "limit": 7}, {"name": "Student", "price": 6}]);

@@ -75,6 +75,7 @@ impl Request {
         let refunds_end_ms = time_field::read(form, "refundsUntil", Some(&zone), None)?;
         let mut body = json!({
             "startsAt": moment::rfc3339(starts_ms),
+            "saleFollowsStart": true,
             "venue": form.get("venue"),
             "city": form.get("city"),
             "timeZone": zone.name(),

@@ -27,7 +27,7 @@ use crate::ui::when::MomentExt;
 
 const PAGE: &str = "/sell/shows/{id}/discounts";
 const API: &str = "/api/organisers/me/discounts";
-/// Pages of 100 discounts.
+/// Pages of up to 100 discounts.
 const PAGES_MAX: usize = 5;
 /// The page lists so many codes of a discount. Its file has all.
 const CODES_SHOWN_MAX: usize = 50;

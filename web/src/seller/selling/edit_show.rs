@@ -68,6 +68,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         Ok(Details(mut body)) => {
             body[OTHER_EVENT] = (!form.get(OTHER_EVENT).is_empty()).into();
             body[CORRECTION] = (!form.get(CORRECTION).is_empty()).into();
+            body["saleFollowsStart"] = (visit.version.has_following_sales() || !all_dates::is_chosen(&form)).into();
             visit.api.patch(format!("/api{}{}", show.path(), all_dates::query(&form)), body).send().await
         }
         Err(error) => Err(error),

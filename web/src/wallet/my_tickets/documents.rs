@@ -11,6 +11,7 @@ use serde::Deserialize;
 use super::files::{PRINTING, attachment};
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
+use crate::shop::own_order::own_order;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::order_number;
 use crate::ui::views::receipt::printed;
@@ -46,7 +47,7 @@ pub(super) async fn read(visit: &Visit, id: &str) -> Result<Vec<ReceiptView>, Pa
 /// `GET /orders/{id}/receipts`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let views = read(&visit, &id).await?;
-    let is_buyer = visit.api.get(format!("/api/orders/{}", encoded(&id))).send().await.is_ok();
+    let is_buyer = own_order(&visit, &id).await.is_ok();
     let (chrome, documents) = (Chrome::new(&visit, "orders"), views.iter().map(printed).collect());
     ok(&DocumentsPage { chrome, number: order_number(&id), order_id: id, documents, is_buyer })
 }

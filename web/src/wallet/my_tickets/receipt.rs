@@ -8,8 +8,8 @@ use holdfast_api::model::refunds::RefundView;
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_language::t;
 
-use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
+use crate::shop::own_order::own_order;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::held::ShowFacts;
 use crate::ui::money::AmountExt;
@@ -42,8 +42,7 @@ impl ReceiptPage {
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let buyer = visit.buyer()?.email.clone();
     let documents = super::documents::read(&visit, &id).await?;
-    let response = read_or_stale(&visit.api, &format!("/api/orders/{}", encoded(&id)), &[]).await;
-    let order: Order = response?.json()?;
+    let order = own_order(&visit, &id).await?;
     let sales = documents.iter().filter(|document| document.cause.is_none());
     let covered_minor: u64 = sales.filter_map(|sale| sale.gross.minor(sale.currency)).sum();
     if covered_minor > 0 && order.total.minor(order.currency) == Some(covered_minor) {

@@ -140,6 +140,8 @@ async fn receipts_name_an_invoices_customer_and_the_reason_for_no_tax() {
     let order = show.send("POST", "/issue", invoice).await.is(201).id();
     let receipt = browser.get(&format!("/orders/{order}/receipts")).await.is(200).has("Hill School");
     receipt.has("No tax is charged. Exempt as a school.").has_not("include tax");
+    // Staff can read the order, but its pages are the buyer's.
+    browser.get(&format!("/orders/{order}/receipts")).await.has_not(&format!("href=\"/orders/{order}\""));
 }
 
 #[tokio::test(start_paused = true)]

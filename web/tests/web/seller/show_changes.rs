@@ -1,5 +1,8 @@
 //! The forms that move and cancel a show and write to its buyers, without JavaScript.
 
+use holdfast_testkit::shows::Show;
+use serde_json::{Value, json};
+
 use crate::browser::Browser;
 
 /// A published show with one paid order of two tickets.
@@ -89,4 +92,28 @@ async fn a_message_is_sent_once_and_stays_text() {
     }
     organiser.get(&path).await.has("You can send 9 more");
     organiser.get(&format!("{manage}/changes")).await.has("Doors").has_not("<b>Doors");
+}
+
+#[tokio::test(start_paused = true)]
+async fn both_forms_move_a_late_sale_with_its_show() {
+    let (browser, organiser) = Browser::with_client().await;
+    let times = json!({"timeZone": "UTC", "startsAt": "2091-04-10T19:30", "saleStartsAt": "2091-04-10T19:25"});
+    let mut show = Show::draft(&organiser, times).await;
+    show.category(json!({"name": "Floor", "price": 20, "capacity": 5})).await;
+    show.publish().await;
+    let fields = |starts| vec![("startsAt", starts), ("name", "Hamlet"), ("venue", "Town Hall"), ("timeZone", "UTC")];
+
+    let path = format!("/sell/shows/{}/move", show.id);
+    let review = browser.submit(&path, &path, &fields("2091-04-17T19:30")).await.is(200);
+    let fingerprint = review.after("name=\"confirm\" value=\"");
+    browser
+        .answer(review, &path, &[fields("2091-04-17T19:30"), vec![("confirm", &fingerprint)]].concat())
+        .await
+        .is(303);
+    assert_eq!(show.send("GET", "", Value::Null).await.body["saleStartsAt"], "2091-04-17T19:25:00.000Z");
+
+    let path = format!("/sell/shows/{}/edit", show.id);
+    let earlier = [fields("2091-04-03T19:30"), vec![("saleStartsAt", "2091-04-17T19:25")]].concat();
+    browser.submit(&path, &path, &earlier).await.is(303);
+    assert_eq!(show.send("GET", "", Value::Null).await.body["saleStartsAt"], "2091-04-03T19:25:00.000Z");
 }
