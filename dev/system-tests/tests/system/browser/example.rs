@@ -75,6 +75,8 @@ async fn the_example_sells_through_a_waiting_room_a_decline_and_3d_secure() {
     let category = json!({ "name": "Standing", "price": 18, "capacity": 20, "prices": [early] });
     post(client, seller, &format!("{show}/categories"), Some(category)).await.expect("a category");
     post(client, seller, &format!("{show}/publish"), None).await.expect("it is published");
+    let discount = json!({ "name": "Friends", "percent": 50, "codes": ["FRIENDS"] });
+    post(client, seller, "/api/organisers/me/discounts", Some(discount)).await.expect("a discount");
     set_sale_start(&api, seller, &show, 1).await;
     let room = ApiRequest::put(format!("{show}/room"), json!({ "mode": "anonymous" })).by(seller);
     client.send(room).await.expect("a response").expect(200, "a room").expect("it is set");
@@ -86,12 +88,17 @@ async fn the_example_sells_through_a_waiting_room_a_decline_and_3d_secure() {
     browser.wait_for("You are in the waiting room").await;
     set_sale_start(&api, seller, &show, -1).await;
     browser.wait_for("$10.00 Early bird (1 left), then $18.00").await;
+    for (code, result) in [("FOES", "This is not the code of a discount"), ("friends", "$5.00 instead of $10.00")] {
+        browser.fill("Discount code", code).await;
+        browser.press("Apply the code").await;
+        browser.wait_for(result).await;
+    }
     assert_accessible(&browser).await;
     browser.press("Lock tickets").await;
-    browser.wait_for("Pay $28.00").await;
+    browser.wait_for("Pay $14.00").await;
     let order = browser.path().await;
     let told = frame_is_there(&browser, &card_form).await;
-    assert_eq!((&told["key"], &told["options"]["amount"]), (&json!("pk_test_stand_in"), &json!(2_800)));
+    assert_eq!((&told["key"], &told["options"]["amount"]), (&json!("pk_test_stand_in"), &json!(1_400)));
 
     browser.fill("Email", "ada@example.com").await;
     browser.fill("Company", "Engines Ltd").await;
