@@ -203,7 +203,7 @@ export interface PaymentCreated {
   version: number;
 }
 
-/** An order changed: it has a new deadline, its payment has begun, or its buyer has asked for a refund. */
+/** An order changed: it has a new deadline or new codes, its payment has begun, or its buyer has asked for a refund. */
 export interface OrderUpdated {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
@@ -995,6 +995,10 @@ export interface RefundRequested {
     id: string;
     showId?: string;
   }>;
+  /** Present and true if it undoes an import, so that no money has moved. Requires cluster version 11. */
+  undoesImport?: boolean;
+  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. Requires cluster version 11. */
+  unpaid?: boolean;
   /** The payer. */
   userId: string;
   /** Rises by one with every change. 0 when it is first owed. */
@@ -1027,6 +1031,10 @@ export interface RefundUpdated {
     id: string;
     showId?: string;
   }>;
+  /** Present and true if it undoes an import, so that no money has moved. Requires cluster version 11. */
+  undoesImport?: boolean;
+  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. Requires cluster version 11. */
+  unpaid?: boolean;
   /** The payer. */
   userId: string;
   /** Rises by one with every change. 0 when it is first owed. */
@@ -1162,6 +1170,10 @@ export interface RefundRecorded {
     id: string;
     showId?: string;
   }>;
+  /** Present and true if it undoes an import, so that no money has moved. Requires cluster version 11. */
+  undoesImport?: boolean;
+  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. Requires cluster version 11. */
+  unpaid?: boolean;
   /** The payer. */
   userId: string;
   /** Rises by one with every change. 0 when it is first owed. */
