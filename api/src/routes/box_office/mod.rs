@@ -13,6 +13,7 @@ mod totals;
 mod view;
 
 use self::import::earlier;
+pub use self::view::{is_of_box_office, respond_to_staff};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::wire::error::code_groups::{ENDED_ORDERS, OUT_OF_STOCK, REFUNDS};
 
