@@ -87,6 +87,7 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         services: schedule.cluster.services.clone().unwrap_or(Program::ALL.into()),
         service_fault_permille: AtomicU32::new(0),
         triggers,
+        probes_links: schedule.has_fault("firewall"),
         has_mishaps: schedule.workload.trading.as_ref().is_some_and(|trading| trading.mishap_ms > 0),
         broker: Arc::new(SimBroker::new(schedule.seed, trace.clone())),
         store: Arc::new(SimStore::new(schedule.seed, trace.clone())),

@@ -75,8 +75,19 @@ const MONEY: Option<WorldKind> = Some(WorldKind::Money);
 const SHOP: Option<WorldKind> = Some(WorldKind::Shop);
 
 /// The checks that are made during a run, and the work that must end after it. Seeds of `cluster` reach all of them.
-pub const DURING_THE_RUN: [&str; 10] =
-    ["votes", "leaders", "commits", "successors", "writes", "progress", "failover", "archives", "raises", "moves"];
+pub const DURING_THE_RUN: [&str; 11] = [
+    "votes",
+    "leaders",
+    "commits",
+    "successors",
+    "writes",
+    "progress",
+    "failover",
+    "archives",
+    "raises",
+    "moves",
+    "read times",
+];
 
 /// All checks after a run.
 pub const CHECKS: &[Check] = &[

@@ -89,6 +89,8 @@ pub enum FaultKind {
     Damaged { permille: u32 },
     /// Open connections with this node stay open but transport nothing any more. New connections work.
     HalfOpen { node: Target },
+    /// The node can open no connection. Those that are open stay, and it accepts new ones.
+    Firewall { node: Target },
     /// The node reads slowly: each message to it takes up to this long, and later ones wait.
     SlowPeer { node: Target, max_ms: u64 },
     /// Each connection between nodes transports this many bytes per second in each direction.
@@ -313,6 +315,7 @@ impl FaultKind {
             FaultKind::Delays { .. } => ("delays", Scope::Cluster),
             FaultKind::Damaged { .. } => ("damaged", Scope::Cluster),
             FaultKind::HalfOpen { node } => ("half_open", Scope::Node(*node)),
+            FaultKind::Firewall { node } => ("firewall", Scope::Node(*node)),
             FaultKind::SlowPeer { node, .. } => ("slow_peer", Scope::Node(*node)),
             FaultKind::Bandwidth { .. } => ("bandwidth", Scope::Cluster),
             FaultKind::Swizzle { .. } => ("swizzle", Scope::Cluster),

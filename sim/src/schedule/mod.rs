@@ -55,6 +55,8 @@ pub const HEARTBEAT_MS: u64 = 100;
 
 /// The election timeout, in heartbeats.
 pub const ELECTION_HEARTBEATS: u64 = 8;
+/// A voter knows after this time that it lacks links: it probes them every 10 s, and waits 30 s for a restart.
+pub const FIREWALL_KNOWN_MS: u64 = 45_000;
 /// The difference up to which two clocks agree, in milliseconds.
 pub const CLOCK_TOLERANCE_MS: u64 = 1_000;
 

@@ -88,6 +88,7 @@ traps! {
     RefundUnderOwnKey in "payments-key-changes-during-refunds" by "refunds",
     LeadBeforeApplying in "preferred-voter-applies-slowly" by "observer",
     LeadWithoutTime in "preferred-voter-has-no-time" by "observer",
+    CampaignWithoutLinks in "leader-dies-next-to-a-firewall" by "liveness",
 }
 
 /// Returns the scenario that reveals a bug, if it has one.

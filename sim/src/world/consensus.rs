@@ -30,11 +30,11 @@ pub(super) struct Consensus {
 
 /// A process, as it would restart after a power loss.
 #[derive(Debug, Clone)]
-struct Process {
+pub(super) struct Process {
     number: u32,
     node_id: NodeId,
     addr: String,
-    last: Option<LogId>,
+    pub last: Option<LogId>,
 }
 
 impl Consensus {
@@ -83,6 +83,7 @@ impl World {
             return;
         }
         self.env.triggers.reach("victory", number);
+        self.note_victory_behind_firewall(number);
         let term = vote.leader_id.term;
         let first = *self.consensus.lock().leaders.entry(term).or_insert(number);
         let mut observed = self.env.observed.lock();
@@ -125,7 +126,7 @@ impl World {
     }
 
     /// Reads a machine's disk. `None` if it has no node that may vote.
-    fn process(&self, number: u32) -> Option<Process> {
+    pub(super) fn process(&self, number: u32) -> Option<Process> {
         let node_id = self.stored_node_id(number).filter(|_| !self.records.lock().has_lost_raft_state(number))?;
         let (last, _) = durable_log(&self.env.machines[&number].disk()).ok()?;
         Some(Process { number, node_id, addr: self.env.peer_addr(number), last })

@@ -119,6 +119,8 @@ pub struct Environment {
     pub bank: Arc<SimProvider>,
     /// Whether the provider has mishaps in this run, and sends webhooks about them.
     pub has_mishaps: bool,
+    /// Whether the machines probe their links. Only a run with a firewall lasts long enough for that to matter.
+    pub probes_links: bool,
     pub services: Vec<Program>,
     /// The number of the services' calls that have a fault, of 1,000.
     pub service_fault_permille: AtomicU32,

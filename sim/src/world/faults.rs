@@ -15,6 +15,7 @@ use rand::seq::SliceRandom;
 use tokio::time::sleep;
 
 use super::clocks::elapsed;
+use super::firewall::Firewall;
 use super::hard_states::HardState;
 use super::liveness::ballast;
 use super::members::{http_addr, ip};
@@ -190,6 +191,10 @@ impl World {
             | FaultKind::HalfOpen { .. }
             | FaultKind::SlowPeer { .. }
             | FaultKind::Bandwidth { .. } => self.env.network.begin(id, fault.what.clone(), target.map(ip)),
+            FaultKind::Firewall { .. } => {
+                self.firewalls.lock().insert(node(), Firewall::new());
+                self.env.network.begin(id, fault.what.clone(), target.map(ip));
+            }
             FaultKind::WrongPeer { at, reaches } => self.env.network.detour(id, ip(at), ip(reaches)),
             FaultKind::Swizzle { every_ms } => self.swizzle(fault, every_ms),
             FaultKind::ClientLoss { permille } => self.clients.loss_permille.store(permille, Ordering::Relaxed),
@@ -309,6 +314,7 @@ impl World {
             | FaultKind::Bandwidth { .. }
             | FaultKind::FalseEvidence { .. }
             | FaultKind::LargeFramesLost { .. }
+            | FaultKind::Firewall { .. }
             | FaultKind::WrongPeer { .. } => self.env.network.end(id),
             FaultKind::ClientLoss { .. } => self.clients.loss_permille.store(0, Ordering::Relaxed),
             FaultKind::ClockDrift { .. } => machine().clock.drift(0),

@@ -71,6 +71,8 @@ struct Health {
     fit: Vec<u32>,
     /// The links that pass nothing.
     cut: BTreeSet<(u32, u32)>,
+    /// The machines that vote and store entries, but cannot open the connection that forwards a write.
+    firewalled: BTreeSet<u32>,
 }
 
 fn voters(status: &Status) -> BTreeSet<NodeId> {
@@ -121,8 +123,9 @@ impl World {
                 if let Some(health) = world.health(&situation, &settled).filter(|it| since + it.bound < elapsed()) {
                     let bound = health.bound;
                     let times = acknowledged.lock();
-                    let writing = times.values().filter(|at| **at + bound >= elapsed()).count();
-                    if writing <= settled.len() / 2 {
+                    let lately = times.iter().filter(|(_, at)| **at + bound >= elapsed());
+                    let writing = lately.filter(|(number, _)| !health.firewalled.contains(number)).count();
+                    if writing + health.firewalled.len() <= settled.len() / 2 {
                         let (ms, all) = (bound.as_millis(), settled.len());
                         let text = format!("{writing} of {all} voters wrote within {ms} ms, with a healthy majority");
                         return world.find_stuck(text);
@@ -210,6 +213,7 @@ impl World {
         let mut unfit: BTreeSet<u32> = faults.paused.keys().chain(faults.broken.keys()).copied().collect();
         // A node that has moved counts only once all voters, or a majority without it, have agreed.
         unfit.extend(&self.records.lock().moves);
+        let mut firewalled = BTreeSet::new();
         for (what, target) in faults.running.values() {
             match *what {
                 FaultKind::Disconnects { .. }
@@ -239,10 +243,15 @@ impl World {
                 FaultKind::SlowApply { .. } | FaultKind::SlowCatchUp { .. } | FaultKind::StartTwice { .. } => {
                     unfit.extend(*target)
                 }
+                FaultKind::Firewall { .. } => firewalled.extend(*target),
                 FaultKind::WrongPeer { at, .. } => _ = unfit.insert(at),
                 FaultKind::FalseEvidence { .. } => cut.extend(self.env.network.severed(self.env.members.all())),
                 _ => {}
             }
+        }
+        let firewalls = self.firewalls.lock();
+        if firewalled.iter().any(|number| firewalls.get(number).is_some_and(|it| it.is_excused == Some(true))) {
+            return None;
         }
         let is_fit = |(number, id, voters): &&(u32, NodeId, BTreeSet<NodeId>)| {
             !unfit.contains(number) && settled.contains(id) && voters == settled
@@ -254,7 +263,7 @@ impl World {
             unnoticed += has_successor.then_some(election * HAND_OVER_ELECTIONS)?;
         }
         let bound = unnoticed + election * ELECTIONS_MAX + work + PROBE_INTERVAL;
-        has_clique(&fit, settled.len() / 2 + 1, &cut).then_some(Health { bound, fit, cut })
+        has_clique(&fit, settled.len() / 2 + 1, &cut).then_some(Health { bound, fit, cut, firewalled })
     }
 }
 

@@ -52,7 +52,10 @@ pub async fn run(env: Arc<Environment>, number: u32) {
         Err(error) => return env.stopped(number, format!("cannot listen for clients: {error}")),
     };
     tokio::spawn(app.clone().run_rooms());
-    rpc::serve(&endpoint, node.clone(), holdfast_api::router(app));
+    if env.probes_links {
+        tokio::spawn(app.clone().run_link_monitor());
+    }
+    rpc::serve(&endpoint, env.clone(), node.clone(), holdfast_api::router(app));
     tokio::spawn(register(node.clone(), signing_key(env.seed, number).register()));
     tokio::spawn(relay(env.clone(), number, node.clone()));
     tokio::spawn(observe(env.clone(), number, node.clone()));

@@ -23,6 +23,7 @@ pub mod environment;
 mod event_rows;
 mod failover;
 mod faults;
+mod firewall;
 pub mod hard_states;
 mod health;
 mod late_reports;
@@ -36,6 +37,7 @@ mod operator;
 mod points;
 mod preference;
 mod probe;
+mod read_times;
 mod records;
 mod replay;
 mod restore;
@@ -64,6 +66,7 @@ use tokio::time::sleep;
 
 use consensus::Consensus;
 use environment::Environment;
+use firewall::Firewall;
 use health::leader_of;
 use members::ip;
 use points::Armed;
@@ -107,6 +110,8 @@ pub struct World {
     has_sound_broker: bool,
     consensus: Mutex<Consensus>,
     successors: Mutex<Successors>,
+    /// The last firewall in front of each machine.
+    firewalls: Mutex<BTreeMap<u32, Firewall>>,
     records: Mutex<MachineRecords>,
     /// Nodes that died at one of their own points, where they cannot be dropped.
     dead_nodes: Mutex<Vec<Node>>,
@@ -191,6 +196,7 @@ impl World {
             safety_only: schedule.safety_only,
             has_sound_broker: schedule.faults.iter().all(|fault| fault.what.action().scope() != Scope::Broker),
             consensus: Mutex::default(),
+            firewalls: Mutex::default(),
             successors: Mutex::default(),
             records: Mutex::default(),
             dead_nodes: Mutex::default(),

@@ -22,6 +22,8 @@ use crate::trace::Trace;
 
 /// The longest time between a message and its duplicate.
 const DUPLICATE_DELAY_US_MAX: u64 = 20_000;
+/// Nothing listens at this port.
+const CLOSED_PORT: u16 = 9;
 
 /// The faults of the network between nodes. Shared by all transports of a run.
 pub struct NetworkFaults {
@@ -180,6 +182,13 @@ impl FrameFaults for NetworkFaults {
 
     fn route(&self, from: IpAddr, to: SocketAddr) -> SocketAddr {
         let active = self.active.lock();
+        if active
+            .faults
+            .values()
+            .any(|it| matches!(it, (FaultKind::Firewall { .. }, Some(machine)) if *machine == from))
+        {
+            return SocketAddr::new(to.ip(), CLOSED_PORT);
+        }
         let detour = active.detours.values().find(|(at, reaches)| *at == to.ip() && *reaches != from);
         detour.map_or(to, |(_, reaches)| SocketAddr::new(*reaches, to.port()))
     }

@@ -3,6 +3,8 @@
 //! The router itself is the real one; only the bytes of HTTP and TCP are left out. A message may be lost, and a node
 //! may die between the two. Operators reach a node in the same way.
 
+use std::sync::Arc;
+
 use axum::Router;
 use axum::body::Body;
 use holdfast_ledger::command::Submitted;
@@ -17,6 +19,8 @@ use serde::{Deserialize, Serialize};
 use tower::ServiceExt;
 
 use super::backup::{self, Backup};
+use super::environment::Environment;
+use super::read_times::TimedRead;
 
 /// A request of a client.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,9 +102,17 @@ impl madsim::net::rpc::Request for Manage {
 }
 
 /// Serves the calls to `endpoint` while this node of the simulation lives.
-pub fn serve(endpoint: &Endpoint, node: Node, router: Router) {
+pub fn serve(endpoint: &Endpoint, env: Arc<Environment>, node: Node, router: Router) {
     let member = node.clone();
-    endpoint.add_rpc_handler(move |call: HttpCall| answer(member.clone(), router.clone(), call));
+    endpoint.add_rpc_handler(move |call: HttpCall| {
+        let (env, member, router) = (env.clone(), member.clone(), router.clone());
+        async move {
+            let read = (call.method == "GET").then(|| TimedRead::begin(&member));
+            let response = answer(member.clone(), router, call).await;
+            read.into_iter().for_each(|read| read.check(&env, &member, &response.body));
+            response
+        }
+    });
     let member = node.clone();
     endpoint.add_rpc_handler(move |Admit(request)| {
         let member = member.clone();

@@ -31,6 +31,7 @@ scenarios! {
     copy_leads_while_its_original_sleeps,
     disk_hangs_on_the_leader,
     false_evidence_at_each_follower,
+    leader_dies_next_to_a_firewall,
     leader_halts_and_fails_its_probe,
     leader_is_killed_and_replaced_at_once,
     leadership_handed_round,

@@ -12,11 +12,12 @@ use holdfast_sim::schedule::{FaultKind, Schedule, ScheduledFault};
 use crate::{directory, printed, sim_in};
 
 /// Faults that no seed draws from a family.
-const OTHERS: [&str; 12] = [
+const OTHERS: [&str; 13] = [
     "aimed",
     "arrive",
     "copy_behind_partition",
     "depart",
+    "firewall",
     "lying_disk",
     "new_payments_key",
     "raise",

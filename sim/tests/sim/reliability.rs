@@ -46,7 +46,9 @@ fn functions(dir: &Path, found: &mut BTreeSet<String>) {
 /// Returns everything that the tables may name.
 fn known() -> BTreeSet<String> {
     let mut known: BTreeSet<String> =
-        ["aimed", "stale", "depart", "arrive", "raise", "new_payments_key", "raft/tests"].map(String::from).into();
+        ["aimed", "stale", "depart", "firewall", "arrive", "raise", "new_payments_key", "raft/tests"]
+            .map(String::from)
+            .into();
     known.extend(["copy_behind_partition", "slow_catch_up", "slow_failover", "start_twice", "undo"].map(String::from));
     known.extend(DURING_THE_RUN.map(String::from));
     known.extend(FAMILIES.iter().flat_map(|family| family.kinds).map(|kind| kind.to_string()));

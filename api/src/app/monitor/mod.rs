@@ -33,6 +33,11 @@ impl App {
         join3(self.check_regularly(), broker::watch(&self), links::watch(&self)).await;
     }
 
+    /// Checks only the links to the other voters, until it is dropped.
+    pub async fn run_link_monitor(self) {
+        links::watch(&self).await;
+    }
+
     async fn check_regularly(&self) {
         let (mut outages, mut waiting) = (members::Outages::default(), results::Waiting::default());
         loop {

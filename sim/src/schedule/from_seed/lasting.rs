@@ -7,7 +7,7 @@ use super::faults::{self, QUIET_MS};
 use super::{WorldKind, cluster, push};
 use crate::random::stream;
 use crate::schedule::families::{Dice, FAMILIES};
-use crate::schedule::{FaultKind, Knobs, Schedule, ScheduledFault, Scope, Target};
+use crate::schedule::{FIREWALL_KNOWN_MS, FaultKind, Knobs, Schedule, ScheduledFault, Scope, Target};
 
 /// The time for which faults last, in milliseconds. It exceeds the bounds of liveness, and the wait of a preferred leader.
 const LASTING_MS: u64 = 13_000;
@@ -66,6 +66,7 @@ fn strikes_only(what: &FaultKind, minority: &[u32]) -> bool {
 /// A fault whose check needs a cluster that nothing else disturbs, and the time that the check takes, in milliseconds.
 type Single = (fn(&mut SmallRng) -> FaultKind, u64);
 
+/// The first two make the leader fail.
 const SINGLES: &[Single] = &[
     (|rng| FaultKind::Crash { node: Target::Leader, power: rng.random() }, 1_500),
     (
@@ -90,16 +91,30 @@ const SINGLES: &[Single] = &[
 pub(super) fn add_single(schedule: &mut Schedule) {
     const PAUSE_MS: u64 = 1_000;
     let rng = &mut stream(schedule.seed, "single");
-    let (draw, for_ms) = SINGLES[(schedule.seed % SINGLES.len() as u64) as usize];
     cluster::make_fast(&mut schedule.cluster);
     schedule.cluster.knobs = Knobs::default();
     schedule.cluster.snapshot_entries = 2_000;
+    let Some((draw, for_ms)) = SINGLES.get((schedule.seed % (SINGLES.len() as u64 + 1)) as usize).copied() else {
+        return add_firewall(schedule, rng);
+    };
     let mut at_ms = PAUSE_MS;
     while at_ms == PAUSE_MS || at_ms + for_ms < LASTING_MS * 2 / 3 {
         push(schedule, at_ms, for_ms, draw(rng));
         at_ms += for_ms + PAUSE_MS;
     }
     prolong(schedule, (at_ms - PAUSE_MS).saturating_sub(schedule.duration_ms));
+}
+
+/// A follower can open no connections. Once it knows that, the leader fails, and the other follower must take over.
+fn add_firewall(schedule: &mut Schedule, rng: &mut SmallRng) {
+    const OUTAGE_MS: u64 = 8_000;
+    let fails_ms = QUIET_MS + FIREWALL_KNOWN_MS + rng.random_range(1..1_000);
+    // The follower with the lower id would campaign first.
+    let node = if rng.random_ratio(3, 4) { Target::Follower } else { Target::Node(schedule.nodes) };
+    push(schedule, QUIET_MS, fails_ms + OUTAGE_MS, FaultKind::Firewall { node });
+    let (failure, _) = SINGLES[rng.random_range(0..2)];
+    push(schedule, fails_ms, OUTAGE_MS, failure(rng));
+    prolong(schedule, (fails_ms + OUTAGE_MS).saturating_sub(schedule.duration_ms));
 }
 
 /// Makes the run longer, and its clients slow.

@@ -72,7 +72,16 @@ fn all_kinds_of_faults_occur() {
     let kinds: BTreeSet<&str> =
         schedules(1_000).iter().flat_map(|it| &it.faults).map(|fault| fault.what.name()).collect();
     let of_families = FAMILIES.iter().flat_map(|family| family.kinds).copied();
-    let others =
-        ["aimed", "arrive", "depart", "new_payments_key", "raise", "slow_catch_up", "slow_failover", "start_twice"];
+    let others = [
+        "aimed",
+        "arrive",
+        "depart",
+        "firewall",
+        "new_payments_key",
+        "raise",
+        "slow_catch_up",
+        "slow_failover",
+        "start_twice",
+    ];
     assert_eq!(kinds, of_families.chain(others).collect());
 }
