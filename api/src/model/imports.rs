@@ -8,6 +8,7 @@ use holdfast_ledger::id::{OrderId, ShowId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+pub use crate::wire::import_proof::{ImportProof, ImportProposal};
 use crate::wire::shapes::{Amount, EntityId, Time};
 
 /// The progress of the import of a list of sales.
@@ -40,47 +41,6 @@ pub struct ImportProgress {
     /// With `expectedTickets` or `sampleBarcode`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<ImportProof>,
-}
-
-/// How a list of sales compares with `expectedTickets` and `sampleBarcode`.
-#[derive(Default, Serialize, Deserialize, ToSchema)]
-#[schema(as = SalesImportProof)]
-#[serde(rename_all = "camelCase")]
-pub struct ImportProof {
-    /// The valid tickets of the file, whether they are new or known. Absent if it has errors.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub tickets: Option<usize>,
-    /// Present if that is not the expected number.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub count_error: Option<String>,
-    /// Other readings that give the expected number, the likeliest first. One can fit by chance, so a person chooses.
-    pub proposals: Vec<ImportProposal>,
-    /// The line of the valid ticket that has the barcode.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub barcode_line: Option<u64>,
-    /// Present if no valid ticket has it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub barcode_error: Option<String>,
-}
-
-impl ImportProof {
-    /// Returns why the file would not be imported.
-    pub fn errors(&self) -> impl Iterator<Item = &String> {
-        self.count_error.iter().chain(&self.barcode_error)
-    }
-}
-
-/// Another reading of a list of sales. Its members are added to those of the request with the same names.
-#[derive(Default, Serialize, Deserialize, ToSchema)]
-#[schema(as = SalesImportProposal)]
-#[serde(rename_all = "camelCase")]
-pub struct ImportProposal {
-    /// What it assumes, in English.
-    pub text: String,
-    pub columns: BTreeMap<String, String>,
-    pub states: BTreeMap<String, String>,
-    pub leave_out: BTreeMap<String, Vec<String>>,
-    pub leave_out_lines: Vec<u64>,
 }
 
 /// A file that has created tickets of a show.

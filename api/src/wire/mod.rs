@@ -6,5 +6,6 @@ pub mod colour;
 pub mod error;
 pub mod fields;
 pub mod headers;
+pub mod import_proof;
 pub mod shapes;
 pub mod statuses;

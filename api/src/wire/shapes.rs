@@ -7,6 +7,7 @@ use utoipa::openapi::{KnownFormat, RefOr, Schema};
 use utoipa::{IntoParams, PartialSchema, ToSchema};
 
 use crate::wire::error::FieldError;
+use crate::wire::import_proof::ImportProof;
 
 /// The bytes of a file.
 pub struct File;
@@ -80,7 +81,7 @@ pub struct Problem {
     admitted_at: Option<Time>,
     accounts_created_before: Option<Time>,
     /// How a list of sales compares with what its request expects.
-    proof: Option<crate::model::imports::ImportProof>,
+    proof: Option<ImportProof>,
     /// The gate that has admitted the holder.
     gate: Option<String>,
     /// The path of the ticket's line.

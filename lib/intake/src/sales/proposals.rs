@@ -82,13 +82,13 @@ fn numbers(lines: &[Counted], at: usize) -> Option<Vec<Option<usize>>> {
 }
 
 fn countings(header: &Header, lines: &[Counted]) -> Vec<Counting> {
-    let now: Vec<usize> = lines.iter().map(|(_, tickets)| *tickets).collect();
-    let mut all = vec![Counting { proposal: Proposal::default(), columns: Vec::new(), tickets: now.clone() }];
+    let counted: Vec<usize> = lines.iter().map(|(_, tickets)| *tickets).collect();
+    let mut all = vec![Counting { proposal: Proposal::default(), columns: Vec::new(), tickets: counted.clone() }];
     let mut add = |cost, text, chosen: &[(Field, Option<usize>)], tickets: Vec<usize>| {
         let named = chosen.iter().map(|(field, at)| (*field, at.map(|at| header.reference(at)).unwrap_or_default()));
         let proposal = Proposal { columns: named.collect(), ..Proposal::new(cost, text) };
         let columns = chosen.iter().filter_map(|(_, at)| *at).collect();
-        all.extend((tickets != now).then_some(Counting { proposal, columns, tickets }));
+        all.extend((tickets != counted).then_some(Counting { proposal, columns, tickets }));
     };
     let title = |at: usize| quoted(&header.reference(at));
     if let Some(at) = header.at(QUANTITY) {
@@ -96,7 +96,7 @@ fn countings(header: &Header, lines: &[Counted]) -> Vec<Counting> {
             2,
             format!("Each line is one ticket, whatever {} says.", title(at)),
             &[(QUANTITY, None)],
-            vec![1; now.len()],
+            vec![1; counted.len()],
         );
     }
     // “Nombre”, “Amount” and “Item” have two meanings.
@@ -116,7 +116,7 @@ fn countings(header: &Header, lines: &[Counted]) -> Vec<Counting> {
         if !has_gaps(numbers) || header.at(Field::MoreTickets).is_some() {
             continue;
         }
-        let tickets = numbers.iter().zip(&now).map(|(more, now)| now + more.unwrap_or(0)).collect();
+        let tickets = numbers.iter().zip(&counted).map(|(more, counted)| counted + more.unwrap_or(0)).collect();
         add(3, format!("{} is a number of further tickets.", title(*at)), &[(Field::MoreTickets, Some(*at))], tickets);
         for (first, others) in columns.iter().enumerate().filter(|(other, _)| other.abs_diff(index) == 1).map(|it| it.1)
         {

@@ -13,27 +13,23 @@ use http::StatusCode;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
-use self::reading::Reading;
+use self::reading::{ImportForm, Reading, barcode_answer};
 use super::read_show;
 use crate::client::error::PageError;
 use crate::seller::import::off_thread;
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
-use crate::ui::form::{FILE, Form, FormState};
+use crate::ui::form::{FILE, FormState};
 use crate::ui::money::Count;
 use crate::ui::state::Pages;
 use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
-/// A posted form, in bytes: it has the largest file in base64.
-const FORM_BYTES_MAX: usize = 7 << 20;
 /// The fields on which a preview depends, besides those of its [`Reading`]. The API gets the first two kinds as they are.
 const TEXTS: [&str; 5] = ["encoding", "dateOrder", "decimalMark", "source", "importId"];
 const FLAGS: [&str; 2] = ["assignSeats", "undo"];
 const OTHERS: [&str; 5] = ["expectedTickets", "sampleBarcode", "noBarcodes", "sheet", "headerLine"];
-
-type ImportForm = Form<FORM_BYTES_MAX>;
 
 #[derive(Template)]
 #[template(path = "box_import.html")]
@@ -188,11 +184,6 @@ impl ImportPage {
 
 fn is_of_reading(field: &str) -> bool {
     (field.starts_with("column") && field != "columns") || field.starts_with("word") || field == "lines"
-}
-
-/// Returns the scanned barcode, or else a mark if the tickets have none. Empty without an answer.
-fn barcode_answer(form: &ImportForm) -> &str {
-    if form.get("sampleBarcode").is_empty() { form.get("noBarcodes") } else { form.get("sampleBarcode") }
 }
 
 /// Returns the imports that a show has tickets of. None for staff who may not import.

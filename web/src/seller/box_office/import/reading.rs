@@ -12,15 +12,23 @@ use holdfast_ledger::identity::normalised;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::{ImportForm, barcode_answer};
 use crate::seller::import::columns::{ColumnShown, FILTER, field_of};
 use crate::seller::import::posted_file;
-use crate::ui::form::FILE;
+use crate::ui::form::{FILE, Form};
 
+/// A posted form, in bytes: it has the largest file in base64.
+const FORM_BYTES_MAX: usize = 7 << 20;
 /// The meaning of a word whose lines give no ticket. Others are the name of a state, or the id of a category.
 const LEAVE_OUT: &str = "out";
 const CATEGORY: Field = Field::Shared(Column::Category);
 const EVENT: Field = Field::Shared(Column::EventName);
+
+pub type ImportForm = Form<FORM_BYTES_MAX>;
+
+/// Returns the scanned barcode, or else a mark if the tickets have none. Empty without an answer.
+pub fn barcode_answer(form: &ImportForm) -> &str {
+    if form.get("sampleBarcode").is_empty() { form.get("noBarcodes") } else { form.get("sampleBarcode") }
+}
 
 /// The id and the name of each category of the date.
 pub type Categories = [(String, String)];
