@@ -119,7 +119,10 @@ fn subject(event_type: EventType, body: &EventBody, more: &More) -> Subject {
             lines: lines.iter().map(|line| (line.ticket.to_string(), line.amount_minor)).collect(),
             is_done: *status == RefundStatus::Done,
             has_failed: *status == RefundStatus::Failed,
-            channel: if let More::Refund { channel } = more { Some(*channel) } else { None },
+            channel: match more {
+                More::Refund { channel } | More::RefundWithoutMoney { channel, .. } => Some(*channel),
+                _ => None,
+            },
         }),
         EventBody::Transfer { tickets, status: TransferStatus::Accepted { by }, .. }
             if event_type == EventType::TransferAccepted =>
