@@ -131,7 +131,7 @@ fn quoted_length(text: &str) -> Option<usize> {
 fn rows(text: &str, mark: u8) -> impl Iterator<Item = (Row, bool)> {
     let mut reader =
         ReaderBuilder::new().has_headers(false).flexible(true).delimiter(mark).from_reader(text.as_bytes());
-    let (mut record, mut line, mut counted) = (StringRecord::new(), 1, 0);
+    let (mut record, mut line, mut counted, mut widest) = (StringRecord::new(), 1, 0, None);
     std::iter::from_fn(move || {
         let start = byte(reader.position());
         // The text is UTF-8 and in memory, so reading it cannot fail.
@@ -143,7 +143,9 @@ fn rows(text: &str, mark: u8) -> impl Iterator<Item = (Row, bool)> {
         line += lines(&text[counted..start + skipped]);
         counted = start + skipped;
         let end = byte(reader.position());
-        let broken = unclosed(&record, mark, &text[counted..end], line);
+        let width = record.len().min(widest.unwrap_or(usize::MAX));
+        widest = widest.max(Some(record.len()));
+        let broken = unclosed(&record, mark, width, &text[counted..end], line);
         // An unclosed quote turns the rest of the file into one field. The row reports that cause, not the length.
         let cell = |field: &str| if broken.is_some() { clipped(field, CELL_CHARS_MAX - 1) } else { field.to_string() };
         let cells = record.iter().take(COLUMNS_MAX).map(cell).map(Cell::Text).collect();
@@ -161,12 +163,25 @@ fn lines(text: &str) -> u64 {
 }
 
 /// Returns a note if a quotation mark is not closed in its line, and so turns several lines into one field.
-fn unclosed(record: &StringRecord, mark: u8, raw: &str, line: u64) -> Option<String> {
-    let swallows = |field: &str| field.trim_end().contains('\n') && field.contains(char::from(mark));
+///
+/// A second stray mark can close the first. Then text follows it, or both their lines have the `width` of a whole row.
+fn unclosed(record: &StringRecord, mark: u8, width: usize, raw: &str, line: u64) -> Option<String> {
+    let mark = char::from(mark);
+    let ends_field =
+        |after: &str| after.trim_start_matches(' ').chars().next().is_none_or(|it| it == mark || it == '\n');
+    let spans = |(_, field): &(usize, &str)| field.trim_end().contains('\n') && field.contains(mark);
+    let joins_rows = |(at, field): (usize, &str)| {
+        let marks = |part: Option<&str>| part.unwrap_or_default().matches(mark).count();
+        let (first, last) = (marks(field.split('\n').next()), marks(field.rsplit('\n').next()));
+        at + 1 + first >= width && last + record.len() - at >= width
+    };
+    let spanning = || record.iter().enumerate().filter(spans);
+    let swallows = spanning().next().is_some()
+        && (spanning().any(joins_rows) || !raw.split('"').step_by(2).skip(1).all(ends_field));
     let is_odd =
         raw.contains('\n') && raw.matches('"').count() % 2 == 1 && record.iter().any(|field| field.contains('\n'));
     let last = line + lines(raw.trim_end());
-    (is_odd || record.iter().any(swallows))
+    (is_odd || swallows)
         .then(|| format!("A quotation mark is not closed, so the lines {line} to {last} cannot be told apart"))
 }
 
@@ -233,5 +248,25 @@ mod tests {
         assert_eq!(broken("id,title,price\na1,\"Row 1,20\na2,Row 2\",20\n").len(), 1);
         assert!(broken("id,title,price\na1,\"Row 1,20\na2,Row 2,20\na3,Row 3,5\n")[0].contains("2 to 4"));
         assert!(broken("title,price\n\"Two\nlines\",5\n5\" vinyl,6\n").is_empty());
+        for lines in [
+            "a1,Pit,\"20\na2,Box,30\"\n",
+            "a1,Pit,\"20,5\n\"a2,Box,30\n",
+            "a1,\"Pit,20\na2\",,\n",
+            "a1,\"Pit,20\na2,Box,30\na3,Box,5\"\n",
+        ] {
+            assert_eq!(broken(&format!("id,title,price\n{lines}")).len(), 1, "{lines}");
+        }
+    }
+
+    #[test]
+    fn a_quoted_cell_can_have_commas_and_line_breaks() {
+        for note in ["Step-free, please\nThanks", "One, two, three\n\nSay \"hi\", please"] {
+            for at in 0..5 {
+                let mut cells = ["1", "2", "3", "4", "5"].map(String::from);
+                cells[at] = format!("\"{}\"", note.replace('"', "\"\""));
+                let rows = read(&format!("id,title,price,row,seat\r\n{}\r\n6,7,8,9,10\r\n", cells.join(","))).rows;
+                assert_eq!((rows.len(), &rows[1].broken, rows[1].cell(at).text()), (3, &None, note), "{at}");
+            }
+        }
     }
 }
