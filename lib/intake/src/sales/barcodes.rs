@@ -65,12 +65,32 @@ pub(super) fn column_of(header: &Header, rows: &[Row], sample: &str) -> Option<(
     Some((at, if has_lists { Field::Barcodes } else { Field::Barcode }))
 }
 
+/// Returns the first line and the column that have a barcode as a part of a longer text, such as the end of a link.
+pub(super) fn inside(header: &Header, rows: &[Row], sample: &str) -> Option<(u64, usize)> {
+    let is_part = |text: &str| {
+        text.len() > sample.len()
+            && text.match_indices(sample).any(|(at, _)| {
+                !text[..at].ends_with(char::is_alphanumeric)
+                    && !text[at + sample.len()..].starts_with(char::is_alphanumeric)
+            })
+    };
+    let column = |row: &Row| row.cells.iter().take(header.0.len()).position(|cell| is_part(cell.text().trim()));
+    let rows = if BARCODE_CHARS.contains(&sample.chars().count()) { rows } else { &[] };
+    rows.iter().find_map(|row| Some((row.line, column(row)?)))
+}
+
 /// Returns the line of the valid ticket with a barcode, or says why there is none.
 pub(super) fn check(header: &Header, rows: &[Row], sales: &[Sale], sample: &str) -> Result<u64, String> {
     let found = sales.iter().filter(|sale| sale.barcode.as_deref() == Some(sample)).max_by_key(|sale| sale.is_valid());
     let no_ticket = |line| format!("Line {line} has this barcode, but gives no ticket, so that ticket will not admit");
     if let Some(sale) = found {
-        return if sale.is_valid() { Ok(sale.line) } else { Err(no_ticket(sale.line)) };
+        return match sale.line {
+            line if sale.is_valid() => Ok(line),
+            line if sale.is_cancelled => {
+                Err(format!("Line {line} has this barcode, but that ticket is cancelled. Try a valid one"))
+            }
+            line => Err(no_ticket(line)),
+        };
     }
     let read = [Field::Barcode, Field::Barcodes].into_iter().filter_map(|field| header.at(field));
     if let Some(row) = read.filter_map(|at| rows.iter().find(|row| has(row.cell(at), sample))).next() {
@@ -80,6 +100,13 @@ pub(super) fn check(header: &Header, rows: &[Row], sales: &[Sale], sample: &str)
         let column = header.reference(at);
         return Err(format!(
             "“{column}” has this barcode, but is not read as barcodes, so printed tickets will not admit"
+        ));
+    }
+    if let Some((line, at)) = inside(header, rows, sample) {
+        return Err(format!(
+            "“{}” has this barcode only as a part of a longer text, on line {line}. If a scanner reads just that part, \
+             remove the rest from each value of the column. Otherwise printed tickets will not admit",
+            header.reference(at)
         ));
     }
     let digits = sample.trim_start_matches('0');

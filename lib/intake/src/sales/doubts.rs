@@ -41,7 +41,14 @@ struct Values<'a> {
 }
 
 /// With `is_proven`, the list has the number of tickets that the user expects, which settles the vaguer doubts.
-pub(super) fn warnings(header: &Header, lines: &[ValidLine], run: &Run, is_proven: bool) -> Vec<String> {
+/// With `has_inner_barcodes`, their barcode is a part of a longer text, so no column would help as it is.
+pub(super) fn warnings(
+    header: &Header,
+    lines: &[ValidLine],
+    run: &Run,
+    is_proven: bool,
+    has_inner_barcodes: bool,
+) -> Vec<String> {
     let columns = || header.0.iter().enumerate().map(|(at, (name, field))| (Values { name, at, lines }, *field));
     // “Nombre”, “Amount” and “Item” have two meanings.
     let can_count = |(column, field): &(Values, Option<Field>)| match field {
@@ -65,7 +72,9 @@ pub(super) fn warnings(header: &Header, lines: &[ValidLine], run: &Run, is_prove
         let titles: Vec<String> = unread().filter(fits).take(COLUMNS_MAX).map(|column| column.title()).collect();
         (!titles.is_empty()).then(|| titles.join(", "))
     };
-    if let Some(titles) = lacks_all(Field::Barcode).then(|| titles(|it| it.has_codes())).flatten() {
+    if let Some(titles) =
+        (lacks_all(Field::Barcode) && !has_inner_barcodes).then(|| titles(|it| it.has_codes())).flatten()
+    {
         warnings.push(format!(
             "No column is read as the barcode, so no printed ticket admits. Each line has another code under {titles}"
         ));

@@ -97,7 +97,10 @@ pub(super) fn read(
         list.explanations = proposals::explain(header, &counted, options, expected);
     }
     list.sample = options.sample_barcode.as_ref().map(|sample| barcodes::check(header, below, &list.sales, sample));
-    list.warnings = doubts::warnings(header, &valid, run, is_proven);
+    let missed = options.sample_barcode.as_ref().filter(|_| matches!(list.sample, Some(Err(_))));
+    let has_inner_barcodes = missed.is_some_and(|sample| barcodes::inside(header, below, sample).is_some());
+    list.warnings = doubts::warnings(header, &valid, run, is_proven, has_inner_barcodes);
+    list.warnings.extend(notes::prices_like_totals(header, &list.sales));
     list.warnings.extend(repeats_quantity.then(|| format!("Each line of an order has the order’s number of lines in “{}”. If each line is one ticket, leave that column out", header.name(QUANTITY))));
     list.warnings.extend(lines.iter().find(|line| line.is_of_cancelled_order).map(|line| {
         format!(
@@ -389,6 +392,7 @@ impl<'a> Reader<'a> {
                 && (line.has(Status::Valid) || line.has(Status::Unpaid))
         });
         notes.extend(notes::lost_zeros(sales));
+        notes.extend(notes::divided_orders(sales));
         notes
     }
 }

@@ -25,6 +25,7 @@ pub use header::BARCODE_CHARS;
 pub use house::{House, HouseCategory};
 pub use list::read;
 pub use matching::{DateSales, Known, Matched, Matching, Stored};
+pub use notes::left_out_but_known;
 pub use proposals::{Explanations, Proposal};
 pub use sale::{Options, Run, Sale, SalesList};
 pub use selection::OTHER_WORDS;

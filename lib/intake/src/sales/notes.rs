@@ -1,11 +1,14 @@
 //! What the reader of a list of sales has assumed, for the user to check.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use super::fields::Field;
 use super::header::Header;
 use super::sale::Sale;
 use crate::file::columns::Column;
+
+/// The most lines that a warning names.
+const NAMED_LINES_MAX: usize = 20;
 
 pub(super) fn unread(header: &Header) -> Option<String> {
     let unread = header.0.iter().filter(|(name, field)| field.is_none() && !name.is_empty());
@@ -44,5 +47,57 @@ pub(super) fn lost_zeros(sales: &[Sale]) -> Option<String> {
     Some(format!(
         "The barcode “{short}” on line {line} is shorter than most. If a spreadsheet has removed its leading zeros, it \
          will not scan: import the original file"
+    ))
+}
+
+/// Returns a note if the tickets of one order and date have different holders.
+pub(super) fn divided_orders(sales: &[Sale]) -> Option<String> {
+    let mut holders = HashMap::new();
+    let other =
+        sales.iter().filter(|sale| sale.is_valid() && !sale.is_add_on && sale.order.is_some()).find(|sale| {
+            let holder = (&sale.name, &sale.email);
+            *holders.entry((sale.date, &sale.order)).or_insert(holder) != holder
+        })?;
+    Some(format!(
+        "Orders are counted by their numbers. Each further name or address in one, as on line {}, gets an order of its \
+         own here, with the same number",
+        other.line
+    ))
+}
+
+/// Returns a warning if the prices are read for each ticket, and mostly grow with the quantity within a category.
+pub(super) fn prices_like_totals(header: &Header, sales: &[Sale]) -> Option<String> {
+    header.at(Field::Shared(Column::Quantity))?;
+    let column = header.reference(header.at(Field::Shared(Column::Price))?);
+    let (mut firsts, mut compared, mut proportional) = (HashMap::new(), 0, Vec::new());
+    let lines = sales.chunk_by(|one, next| one.line == next.line).map(|tickets| (&tickets[0], tickets.len() as u128));
+    for (sale, count) in lines.filter(|(sale, _)| sale.is_valid() && sale.price_minor > 0) {
+        let (first, first_count) = *firsts.entry((&sale.category, &sale.section)).or_insert((sale, count));
+        compared += usize::from(count != first_count);
+        if count != first_count && u128::from(sale.price_minor) * first_count == u128::from(first.price_minor) * count {
+            proportional.push((first.line, sale.line));
+        }
+    }
+    let (first, other) = proportional.first().filter(|_| 2 * proportional.len() > compared)?;
+    Some(format!(
+        "The column “{column}” is read as the price of one ticket, but grows with the quantity, as on lines {first} and \
+         {other}. If it is for all tickets of a line, read it as “{}”",
+        Field::Total.label()
+    ))
+}
+
+/// Returns a warning about the lines that give no ticket and end none, although an earlier import has made one of them.
+pub fn left_out_but_known(lines: &BTreeSet<u64>) -> Option<String> {
+    let mut named: Vec<String> = lines.iter().take(NAMED_LINES_MAX).map(u64::to_string).collect();
+    named.extend((lines.len() > NAMED_LINES_MAX).then(|| format!("{} more", lines.len() - NAMED_LINES_MAX)));
+    let which = match named.split_last()? {
+        (only, []) => format!("Line {only} gives"),
+        (last, others) => format!("Lines {} and {last} give", others.join(", ")),
+    };
+    Some(format!(
+        "{which} no ticket, but the tickets that were imported for such lines stay valid. To void them, read the column \
+         that marks them as “{}”, or as “{}” with the meaning “Cancelled”. Or refund them at the box office",
+        Field::Cancelled.label(),
+        Field::Status.label()
     ))
 }

@@ -3,6 +3,8 @@
 //! A reading combines a way to count the tickets of a line with a way to leave lines out. In a short list, a number can
 //! fit by chance. So each proposal says what it assumes, and only the user applies it.
 
+use std::collections::{BTreeMap, HashSet};
+
 use super::doubts::{quantity, quoted};
 use super::fields::Field;
 use super::header::Header;
@@ -11,6 +13,7 @@ use super::selection::{Line, OTHER_WORDS, value, word};
 use super::status::{self, Status};
 use crate::file::columns::Column;
 use crate::seats::LINE_SEATS_MAX;
+use crate::yes_no;
 
 /// A column with more different values only divides the lines into those with a value and those without.
 const WORDS_MAX: usize = 8;
@@ -138,6 +141,22 @@ struct Groups {
     of_line: Vec<usize>,
     /// It is read as the status, or would be.
     is_status: bool,
+    /// The groups that are cancelled if it is read as [`Field::Cancelled`], if it can be read so.
+    cancelled: Option<Vec<usize>>,
+    is_yes_or_no: bool,
+}
+
+/// Returns the groups that a column of cancellations ends, unless a value cannot be read so or a group is divided.
+fn cancelled_groups(lines: &[Counted], at: usize, of_line: &[usize]) -> Option<Vec<usize>> {
+    let (mut seen, mut groups) = (HashSet::new(), BTreeMap::new());
+    let texts = lines.iter().map(|(line, _)| value(line.row, at)).zip(of_line);
+    for (text, group) in texts.filter(|(text, _)| seen.insert(*text)) {
+        let status = Status::of_value(&word(text), Field::Cancelled, "").filter(|it| *it != Status::Waiting)?;
+        if *groups.entry(*group).or_insert(status.has_ticket()) != status.has_ticket() {
+            return None;
+        }
+    }
+    Some(groups.into_iter().filter(|(_, has_ticket)| !has_ticket).map(|(group, _)| group).collect())
 }
 
 impl Groups {
@@ -167,8 +186,11 @@ impl Groups {
             of_line = lines.iter().map(|(line, _)| usize::from(!value(line.row, at).is_empty())).collect();
             texts = if of_line.contains(&0) { vec!["", OTHER_WORDS] } else { return None };
         }
+        let is_yes_or_no = texts.iter().all(|text| text.is_empty() || yes_no::read(text).is_ok());
+        let can_cancel = field.is_none() && !is_status && !is_filter && header.at(Field::Cancelled).is_none();
+        let cancelled = can_cancel.then(|| cancelled_groups(lines, at, &of_line)).flatten();
         let words = texts.into_iter().map(|text| (word(text), status::usual(text, name))).collect();
-        Some(Groups { at, words, of_line, is_status })
+        Some(Groups { at, words, of_line, is_status, cancelled, is_yes_or_no })
     }
 
     /// Returns the ways to leave out groups with `surplus` tickets in all.
@@ -206,13 +228,25 @@ impl Groups {
             words.collect::<Vec<_>>().join(" or ")
         };
         let (title, kept) = (quoted(&column), named(false));
+        let cancels = self.cancelled.as_deref() == Some(ended);
+        let effect = if cancels { "are cancelled" } else { "give no ticket" };
         let text = match ended {
             [] => format!("Lines with {kept} under {title} are valid."),
-            _ => format!("Lines with {} under {title} give no ticket, and those with {kept} are valid.", named(true)),
+            _ => format!("Lines with {} under {title} {effect}, and those with {kept} are valid.", named(true)),
         };
         let is_telling = is_read || status::is_header(&column) || self.words.iter().any(|(_, usual)| usual.is_some());
-        let cost = if is_telling { 1 } else { 3 } + ended.len().saturating_sub(2);
-        let mut proposal = Proposal::new(cost, text);
+        let cost = match (is_telling, self.is_yes_or_no || cancels) {
+            (true, _) => 1,
+            (false, true) => 2,
+            (false, false) => 3,
+        };
+        let mut proposal = Proposal::new(cost + ended.len().saturating_sub(2), text);
+        if cancels {
+            // Some headers of states are only recognised while no column of cancellations is chosen.
+            proposal.columns.extend(header.at(Field::Status).map(|at| (Field::Status, header.reference(at))));
+            proposal.columns.push((Field::Cancelled, column));
+            return proposal;
+        }
         if !self.is_status {
             proposal.leave_out.push((column, ended.iter().map(|group| self.words[*group].0.clone()).collect()));
             return proposal;

@@ -1,7 +1,7 @@
 //! Lists of sales whose headers and words are not known, and what their users say about them. All values are invented.
 
 use holdfast_intake::file::Limits;
-use holdfast_intake::sales::{Field, Options, Proposal, SalesList, Status, Table};
+use holdfast_intake::sales::{Field, Options, Proposal, SalesList, Status, Table, left_out_but_known};
 
 use crate::book::{BOOK, row, sheet, workbook};
 use crate::sales::{read, read_with, tickets};
@@ -82,6 +82,69 @@ fn the_expected_number_leads_to_the_columns_that_give_it() {
 }
 
 #[test]
+fn a_yes_beside_the_status_is_proposed_as_cancelled_before_a_category() {
+    for (status, yes, no) in [("status", "1", "0"), ("approval_status", "ja", ""), ("status", "2035-01-03 10:00", "")] {
+        let file = format!(
+            "name,category,{status},Mitätöity\nAda,Early,paid,{yes}\nBo,Early,paid,{no}\nCy,Late,paid,{no}\nDi,Early,void,{no}\n"
+        );
+        let found = proposals(&file, &Options::default(), 2);
+        assert!(found[0].contains("under “Mitätöity” are cancelled") && found[1].contains("“Late”"), "{found:?}");
+        let asked = read_with(file.as_bytes(), &Options { expected_tickets: Some(2), ..Options::default() });
+        let taken = Options { columns: asked.explanations.proposals[0].columns.clone(), ..Options::default() };
+        let expected = ["0|||Ada||0 cancelled", "0|||Bo||0", "0|||Cy||0", "0|||Di||0 cancelled"];
+        assert_eq!(tickets(&read_with(file.as_bytes(), &taken)), expected);
+    }
+    let inverse = "name,category,status,Voimassa\nAda,Early,paid,0\nBo,Early,paid,1\nCy,Late,paid,1\n";
+    let found = proposals(inverse, &Options::default(), 2);
+    assert!(found[0].contains("“0” under “Voimassa” give no ticket"), "{found:?}");
+}
+
+#[test]
+fn imported_lines_that_are_left_out_are_all_named_or_counted() {
+    assert_eq!(left_out_but_known(&[].into()), None);
+    for (lines, words) in [
+        ([2].into(), "Line 2 gives"),
+        ([13, 2, 4].into(), "Lines 2, 4 and 13 give"),
+        ((1..=25).collect(), "20 and 5 more"),
+    ] {
+        let warning = left_out_but_known(&lines).expect("a warning");
+        assert!(warning.contains(words), "{warning}");
+    }
+}
+
+#[test]
+fn a_barcode_inside_a_link_is_pointed_out() {
+    let file = b"name,Linkki\nAda,https://example.com/t/K1001\nBo,https://example.com/t/K1002\n";
+    let scanned =
+        |sample: &str| read_with(file, &Options { sample_barcode: Some(sample.into()), ..Options::default() });
+    let (list, mistyped) = (scanned("K1002"), scanned("K100"));
+    let error = list.sample.expect("a result").expect_err("no ticket");
+    assert!(error.contains("“Linkki” has this barcode only as a part of a longer text, on line 3"), "{error}");
+    assert_eq!(list.warnings, [""; 0]);
+    assert!(mistyped.sample.expect("a result").expect_err("no ticket").starts_with("No column"));
+    assert!(mistyped.warnings[0].contains("another code under “Linkki”"));
+}
+
+#[test]
+fn prices_that_grow_with_the_quantity_are_pointed_out() {
+    let warnings = |header: &str, [two, three]: [u32; 2]| {
+        let lines = format!("Ada,Full,2,{two}\nBo,Child,1,30\nCy,Full,1,50\nDi,Child,3,{three}\n");
+        read(&format!("name,category,quantity,{header}\n{lines}")).warnings
+    };
+    assert!(warnings("Price", [100, 90])[0].contains("grows with the quantity, as on lines 2 and 4"));
+    for (header, prices) in [("Price", [50, 30]), ("Price", [100, 30]), ("Total", [100, 90])] {
+        assert_eq!(warnings(header, prices), [""; 0]);
+    }
+}
+
+#[test]
+fn an_order_with_several_names_gets_a_note() {
+    let has_note = |file: &str| read(file).notes.iter().any(|note| note.contains("line 3, gets an order of its own"));
+    assert!(has_note("order,name\n1,Ada\n1,Bo\n"));
+    assert!(!has_note("order,name\n1,Ada\n1,Ada\n2,Bo\n") && !has_note("name\nAda\nBo\n"));
+}
+
+#[test]
 fn a_barcode_finds_its_column() {
     let scanned = |file: &str, sample: &str| {
         read_with(file.as_bytes(), &Options { sample_barcode: Some(sample.into()), ..Options::default() })
@@ -90,9 +153,11 @@ fn a_barcode_finds_its_column() {
     let list = scanned(file, "A100");
     assert_eq!(tickets(&list), ["0||A100|||0", "0||A101|||0", "0||00200|||0 cancelled"]);
     assert_eq!(list.sample, Some(Ok(2)));
-    for (sample, words) in
-        [("00200", "Line 4 has this barcode, but"), ("B100", "No column"), ("07001", "leading zeros")]
-    {
+    for (sample, words) in [
+        ("00200", "Line 4 has this barcode, but that ticket is cancelled"),
+        ("B100", "No column"),
+        ("07001", "leading zeros"),
+    ] {
         let error = scanned(file, sample).sample.expect("a result").expect_err("no ticket");
         assert!(error.contains(words), "{error}");
     }

@@ -236,7 +236,7 @@ fn sort_out(changes: &mut Changes, tickets: Vec<Compared>, adds_barcodes: bool) 
                 changes.faults.push(ticket.wrong("barcode_twice", message));
             }
             (None, Some(known)) if sale.is_left_out => {
-                changes.remarks.add_if(known.ticket.held.is_some(), Remark::LeftOutButKnown, sale.line);
+                changes.remarks.left_out_lines.extend(known.ticket.held.is_some().then_some(sale.line));
             }
             (None, Some(known)) => count_known(changes, &ticket, known, adds_barcodes),
             (None, None) if sale.is_valid() => new.push(ticket),

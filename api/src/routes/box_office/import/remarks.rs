@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_intake::sales::left_out_but_known;
+
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Remark {
     AddOn,
     Refunded,
     /// This and those after it are warnings.
-    LeftOutButKnown,
     KeepsSeat,
     OtherEmail,
     OtherPrice,
@@ -20,11 +21,6 @@ impl Remark {
         match self {
             Remark::AddOn => format!("Add-ons are left out unless a category has their name, as on line {line}"),
             Remark::Refunded => format!("Tickets that were refunded or voided here stay void, as that of line {line}"),
-            Remark::LeftOutButKnown => {
-                format!(
-                    "Line {line} gives no ticket, but an earlier import made one of it. Refund that at the box office"
-                )
-            }
             Remark::KeepsSeat => format!(
                 "The ticket of line {line} was imported for another place, and keeps that. Exchange it at the box office"
             ),
@@ -56,6 +52,8 @@ pub struct Remarks {
     /// The first known line that has another buyer, with its name and that of its ticket.
     other_buyer: Option<(u64, String, String)>,
     other_buyer_lines: BTreeSet<u64>,
+    /// The lines that are left out, and whose imported tickets stay valid.
+    pub left_out_lines: BTreeSet<u64>,
 }
 
 impl Remarks {
@@ -75,6 +73,7 @@ impl Remarks {
     /// Adds the remarks about another date.
     pub fn merge(&mut self, other: &Remarks) {
         other.first_lines.iter().for_each(|(remark, line)| self.add_if(true, *remark, *line));
+        self.left_out_lines.extend(&other.left_out_lines);
         self.other_buyer_lines.extend(&other.other_buyer_lines);
         if let Some((line, name, before)) = &other.other_buyer {
             self.add_other_buyer(*line, name, before);
@@ -82,7 +81,7 @@ impl Remarks {
     }
 
     pub fn notes(&self) -> impl Iterator<Item = String> {
-        self.first_lines.range(..Remark::LeftOutButKnown).map(|(remark, line)| remark.words(*line))
+        self.first_lines.range(..Remark::KeepsSeat).map(|(remark, line)| remark.words(*line))
     }
 
     pub fn warnings(&self) -> impl Iterator<Item = String> {
@@ -97,7 +96,7 @@ impl Remarks {
                  numbers its orders by itself, name its source"
             )
         });
-        let others = self.first_lines.range(Remark::LeftOutButKnown..).map(|(remark, line)| remark.words(*line));
-        other_buyer.into_iter().chain(others)
+        let others = self.first_lines.range(Remark::KeepsSeat..).map(|(remark, line)| remark.words(*line));
+        other_buyer.into_iter().chain(left_out_but_known(&self.left_out_lines)).chain(others)
     }
 }
