@@ -27,6 +27,7 @@ fn routes() -> ApiRoutes {
         .merge(crate::routes::room::routes())
         .merge(crate::routes::branding::routes())
         .merge(orders::routes())
+        .merge(crate::routes::order_by_id::routes())
         .merge(crate::routes::order_email::routes())
         .merge(crate::routes::whole_order::routes())
         .merge(crate::routes::answers::routes())

@@ -14,6 +14,7 @@ pub mod history;
 mod line_category;
 pub mod line_changes;
 pub mod live;
+pub mod order_by_id;
 pub mod order_details;
 pub mod order_email;
 pub mod orders;

@@ -27,15 +27,15 @@ use crate::extract::overdraft::Overdraft;
 use crate::extract::paging::{LongListing, Paging};
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, PageQuery, PathText, QueryOf, ReadQuery, address_quota, idempotency};
+use crate::extract::{Limited, PageQuery, PathText, QueryOf, address_quota, idempotency};
 use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
-use crate::routes::{box_office, price_codes};
+use crate::routes::price_codes;
 use crate::wire::error::ApiError;
 use crate::wire::error::code_groups::{LOCKS, PASSES};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked, no_content};
-use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, Problem};
+use crate::wire::shapes::{IdempotencyParam, IfMatchParam, Problem};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
@@ -45,8 +45,6 @@ pub fn routes() -> ApiRoutes {
         .errors(&["all_held currencies_differ managed_by_show price_changed price_not_available resale_forbidden"])
         .errors(&["show_not_found ticket_not_found ticket_reserved ticket_reserved_by_you ticket_sold"])
         .errors(&["price_too_small ticket_withdrawn", LOCKS, PASSES])
-        .route(routes!(show), Need::SellOrRead, Load::Exempt)
-        .original()
         .route(routes!(cancel), Need::BuyOrSell, Load::Exempt)
         .takes_if_match()
         .errors(&["order_complete order_refunded payment_in_progress"])
@@ -200,36 +198,6 @@ async fn result_of(app: &App, done: &Done) -> Result<(OrderId, Reading<Option<Or
         _ => None,
     };
     Ok((id, app.result_of(done, take, |state| query::order(state, id)).await?))
-}
-
-/// `GET /api/orders/:orderId`: returns one of the caller's orders. Staff get an order that their box office has issued
-/// or held, with the tickets of all its dates. A key needs `sell` for that, and `read` for its user's own orders.
-#[utoipa::path(
-    get, path = "/api/orders/{id}", tag = "orders", security(("session" = [])), params(ReadQuery, IfNoneMatchParam),
-    responses((status = 200, description = "The order", body = OrderView), (status = 304, description = "Not modified"))
-)]
-pub async fn show(
-    State(app): State<App>,
-    Holder(caller): Holder,
-    PathText(id): PathText,
-    headers: HeaderMap,
-    Fresh(freshness): Fresh,
-) -> Result<Response, ApiError> {
-    let id = path_id(&id, "orderId")?;
-    let seen = app.read(freshness, |state| query::order(state, id)).await?;
-    if let Some(order) = &seen.value {
-        let reads_own = caller.check_scope(Need::Read);
-        let is_buyer = order.user == caller.signed_in.user && reads_own.is_ok();
-        if !is_buyer
-            && box_office::is_of_box_office(order)
-            && let Some(response) = box_office::respond_to_staff(&app, &caller, id, &headers).await?
-        {
-            return Ok(response);
-        }
-        reads_own?;
-    }
-    let order = owned(seen.value, &caller, seen.index)?;
-    respond(&app, StatusCode::OK, id, Reading { value: Some(order), ..seen }, Some(&headers)).await
 }
 
 /// Returns the order, if there is one and it is the caller's.
