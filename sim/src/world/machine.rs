@@ -55,7 +55,9 @@ pub async fn run(env: Arc<Environment>, number: u32) {
     if env.probes_links {
         tokio::spawn(app.clone().run_link_monitor());
     }
-    rpc::serve(&endpoint, env.clone(), node.clone(), holdfast_api::router(app));
+    let (checking, member, router) = (env.clone(), node.clone(), holdfast_api::router(app));
+    let respond = move |call| super::read_times::respond(checking.clone(), member.clone(), router.clone(), call);
+    rpc::serve(&endpoint, node.clone(), respond);
     tokio::spawn(register(node.clone(), signing_key(env.seed, number).register()));
     tokio::spawn(relay(env.clone(), number, node.clone()));
     tokio::spawn(observe(env.clone(), number, node.clone()));

@@ -2,31 +2,42 @@
 //!
 //! It compares a response's `serverTime` with the agreed time of its node. The check `pace` compares that with true time.
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use axum::Router;
 use holdfast_events::wire::time::parse_rfc3339;
 use holdfast_raft::node::Node;
 
 use super::clocks::elapsed;
 use super::environment::Environment;
+use super::rpc::{self, HttpCall, HttpResponse};
 
 /// Times are rounded to milliseconds, several times.
 const ROUNDING_MS: u64 = 2;
 
+/// Responds to a client's request, and checks the time that a read shows.
+pub(super) async fn respond(env: Arc<Environment>, node: Node, router: Router, call: HttpCall) -> HttpResponse {
+    let read = (call.method == "GET").then(|| TimedRead::begin(&node));
+    let response = rpc::answer(node.clone(), router, call).await;
+    read.into_iter().for_each(|read| read.check(&env, &node, &response.body));
+    response
+}
+
 /// The beginning of a read.
-pub(super) struct TimedRead {
+struct TimedRead {
     at: Duration,
     agreed_ms: u64,
 }
 
 impl TimedRead {
-    pub fn begin(node: &Node) -> TimedRead {
+    fn begin(node: &Node) -> TimedRead {
         TimedRead { at: elapsed(), agreed_ms: node.agreed_time_ms() }
     }
 
     /// Judges the response, unless the node has lacked the time or may have corrected it meanwhile. Within one interval
     /// of the clocks' exchange, it cannot have undone a correction.
-    pub fn check(self, env: &Environment, node: &Node, body: &str) {
+    fn check(self, env: &Environment, node: &Node, body: &str) {
         let took_ms = (elapsed() - self.at).as_millis() as u64;
         let is_steady = self.agreed_ms > 0
             && took_ms < env.settings.clock_interval_ms

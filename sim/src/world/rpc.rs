@@ -3,8 +3,6 @@
 //! The router itself is the real one; only the bytes of HTTP and TCP are left out. A message may be lost, and a node
 //! may die between the two. Operators reach a node in the same way.
 
-use std::sync::Arc;
-
 use axum::Router;
 use axum::body::Body;
 use holdfast_ledger::command::Submitted;
@@ -19,8 +17,6 @@ use serde::{Deserialize, Serialize};
 use tower::ServiceExt;
 
 use super::backup::{self, Backup};
-use super::environment::Environment;
-use super::read_times::TimedRead;
 
 /// A request of a client.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,18 +97,13 @@ impl madsim::net::rpc::Request for Manage {
     const ID: u64 = 4;
 }
 
-/// Serves the calls to `endpoint` while this node of the simulation lives.
-pub fn serve(endpoint: &Endpoint, env: Arc<Environment>, node: Node, router: Router) {
-    let member = node.clone();
-    endpoint.add_rpc_handler(move |call: HttpCall| {
-        let (env, member, router) = (env.clone(), member.clone(), router.clone());
-        async move {
-            let read = (call.method == "GET").then(|| TimedRead::begin(&member));
-            let response = answer(member.clone(), router, call).await;
-            read.into_iter().for_each(|read| read.check(&env, &member, &response.body));
-            response
-        }
-    });
+/// Serves the calls to `endpoint` while this node of the simulation lives. `respond` handles those of clients.
+pub fn serve<Response: Future<Output = HttpResponse> + Send + 'static>(
+    endpoint: &Endpoint,
+    node: Node,
+    respond: impl Fn(HttpCall) -> Response + Send + 'static,
+) {
+    endpoint.add_rpc_handler(respond);
     let member = node.clone();
     endpoint.add_rpc_handler(move |Admit(request)| {
         let member = member.clone();
@@ -139,7 +130,7 @@ pub fn serve(endpoint: &Endpoint, env: Arc<Environment>, node: Node, router: Rou
     });
 }
 
-async fn answer(node: Node, router: Router, call: HttpCall) -> HttpResponse {
+pub(super) async fn answer(node: Node, router: Router, call: HttpCall) -> HttpResponse {
     let retries = node.proposal_retries();
     let mut request = Request::builder().method(call.method.as_str()).uri(call.path);
     request = request.header("content-type", "application/json");
