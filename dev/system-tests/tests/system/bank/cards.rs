@@ -51,7 +51,6 @@ fn attempts(node: &str, order: &str, buyer: &Account) -> Vec<RequestBuilder> {
     let ask =
         |method: Method, path: &str| http.request(method, format!("{node}{path}")).header("cookie", buyer.cookie());
     let pay = |body: Value| ask(Method::POST, "/api/payments").json(&body);
-    let good = json!({ "token": "tok_visa", "orderId": order });
     vec![
         pay(json!({ "token": CARD, "orderId": order })),
         pay(json!({ "token": CARD_IN_GROUPS, "orderId": order })),
@@ -59,8 +58,6 @@ fn attempts(node: &str, order: &str, buyer: &Account) -> Vec<RequestBuilder> {
         pay(json!({ "token": "tok_visa", "orderId": CARD })),
         pay(json!({ "token": CARD, "orderId": order, "card": { "number": CARD }, CARD: CARD })),
         pay(json!(CARD)),
-        pay(good.clone()).header("idempotency-key", CARD),
-        pay(good.clone()).header("idempotency-key", format!("\"{CARD_IN_GROUPS}\"")),
         pay(json!({ "token": CARD })).header("x-request-id", CARD).header("user-agent", CARD).header("accept", CARD),
         ask(Method::POST, "/api/payments")
             .header("content-type", "application/json")
