@@ -154,10 +154,16 @@ impl Catalog {
     }
 
     /// Returns when a cluster has last archived a write that its newest backup lacks.
-    pub async fn archived_ms(&self, store: &Store, cluster: &str) -> Result<Option<u64>, Failure> {
+    async fn archived_ms(&self, store: &Store, cluster: &str) -> Result<Option<u64>, Failure> {
         let Some(backup) = self.summaries(cluster).next_back() else { return Ok(None) };
         let segments = store.segments(&backup.cluster_id, backup.index + 1).await?;
         Ok(segments.iter().filter(|segment| self.owner_of(segment) == cluster).map(|segment| segment.written_ms).max())
+    }
+
+    /// Returns when a cluster has last written a backup or a segment.
+    pub async fn last_written_ms(&self, store: &Store, cluster: &str) -> Result<u64, Failure> {
+        let archived_ms = self.archived_ms(store, cluster).await?;
+        Ok(self.of(cluster).map(|entry| entry.written_ms).chain(archived_ms).max().unwrap_or(0))
     }
 
     /// Returns whether a cluster has archived a write after `since_ms`, and after it was last given up.

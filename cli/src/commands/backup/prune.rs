@@ -43,6 +43,10 @@ pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
     let retention = Retention { cluster, keep: args.keep as usize, unfinished: Duration::from_secs(args.unfinished_s) };
     if !args.dry_run && args.consent.is_needed(args.store.json) {
         let removed = prune(&store, &catalog, retention, true).await?.removed;
+        if let Some(cluster) = cluster.filter(|_| args.keep == 0) {
+            let written = time(catalog.last_written_ms(&store, cluster).await?);
+            say!("That cluster has last written to the store at {written}. No restore will bring its sales back.");
+        }
         loss(&catalog, &removed).into_iter().try_for_each(|loss| args.consent.ask(false, &format!("{loss} Go on?")))?;
     }
     let pruned = prune(&store, &catalog, retention, args.dry_run).await?;

@@ -41,6 +41,14 @@ fn reconcile(run: &Run, shop: &Shop) -> Result<(), Failure> {
     }
 }
 
+/// Fails if the shop's domain leads to a ready node. This machine must not be selling.
+pub async fn check_no_other_sells(shop: &Shop) -> Result<(), Failure> {
+    match apply::check_serves(shop, None).await {
+        Ok(()) => Err(refused(format!("{} still sells, from another machine. Stop that one first", shop.public_url()))),
+        Err(_) => Ok(()),
+    }
+}
+
 /// Stops nginx, which would let visitors in until it has its new files.
 pub fn close() -> Result<(), Failure> {
     host::systemctl(&["disable", "--now", Part::Nginx.unit()])
@@ -69,6 +77,7 @@ pub async fn adopt(run: &mut Run, file: &ShopFile) -> Result<(), Failure> {
             return Err(refused("a node of this shop runs: first run `systemctl stop holdfast` on all its machines"));
         }
         check_is_lone(paths::DATA).await?;
+        check_no_other_sells(shop).await?;
         changes::show(shop);
         say!("{} holds a ledger, for which this machine has no keys.", paths::DATA);
         run.confirm("Two shops would sell the same tickets. Is this the shop's only machine, and should it open?")?;

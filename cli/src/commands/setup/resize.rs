@@ -51,6 +51,10 @@ pub async fn admit(run: &mut Run, abandons_events: bool) -> Result<(), Failure> 
             );
             run.confirm_at_terminal("`holdfast setup alone` goes back to one machine. Grow to three?")?;
             run.state.machines = Some(invited.machines.clone());
+        } else if let Some(old) = invited.in_place_of {
+            run.confirm_at_terminal(&format!(
+                "Node {old} can return only by an invitation, with no data. Replace it?"
+            ))?;
         }
         run.begin(Task::Admit)?;
     }

@@ -13,11 +13,11 @@ use super::machines::{self, Machines};
 use super::shop_file::{Shop, ShopFile};
 use super::state::{Restoring, Run, Task};
 use super::{apply, changes, checks, files, paths, reopen, take_over, undo};
+use crate::backup::Store;
 use crate::backup::catalog::{Catalog, time};
 use crate::backup::plan::{Plan, Wanted, parse_until};
 use crate::backup::restore::REVOCATIONS;
 use crate::backup::store::now_ms;
-use crate::backup::{Store, given_up};
 use crate::failure::Failure;
 
 const MOVING_ASIDE: &str = "Moving the earlier ledger aside";
@@ -86,7 +86,7 @@ pub async fn restore(run: &mut Run, file: &ShopFile, flags: Flags<'_>) -> Result
     reopen::start(run, shop).await?;
     check_parent_is_off(&store, Duration::ZERO).await.or_else(reopen::stop_if_refused)?;
     apply::open(run, shop).await?;
-    run.once("Recording that this cluster is the shop", async |_| give_up_relatives(&store).await).await?;
+    run.once("Recording that this cluster is the shop", async |_| undo::give_up_relatives(&store).await).await?;
     run.state.is_restored = true;
     run.finish()?;
     say!("The shop is open at {}. {REVOCATIONS}", shop.public_url());
@@ -111,10 +111,7 @@ async fn begin(
     let plan = Plan::make(store, Wanted { backup: None, cluster: flags.cluster, until }).await?;
     plan.check_reach(store).await?;
     check_room(plan.manifest.bytes())?;
-    if apply::check_serves(shop, None).await.is_ok() {
-        let url = shop.public_url();
-        return Err(refused(format!("{url} still sells, from another machine. Stop that one first")));
-    }
+    reopen::check_no_other_sells(shop).await?;
     let aside = host::ledger_aside()?;
     changes::show(shop);
     let is_begun = run.state.task == Some(Task::Restore);
@@ -125,7 +122,7 @@ async fn begin(
             say!("WARNING: the backups in {} are those of another shop than that ledger.", shop.backups.store);
         }
     }
-    let written_ms = last_written_ms(store, &plan).await?;
+    let written_ms = plan.catalog.last_written_ms(store, plan.cluster()).await?;
     say!("Cluster {} has last written to the store at {}.", plan.cluster(), time(written_ms));
     let question = format!(
         "Sales after {} will be missing, and two shops would sell the same tickets. Are all other machines of this one \
@@ -170,11 +167,6 @@ fn check_room(bytes: u64) -> Result<(), Failure> {
         }
         false => Ok(()),
     }
-}
-
-async fn last_written_ms(store: &Store, plan: &Plan) -> Result<u64, Failure> {
-    let backups = plan.catalog.of(plan.cluster()).map(|entry| entry.written_ms);
-    Ok(backups.chain(plan.catalog.archived_ms(store, plan.cluster()).await?).max().unwrap_or(0))
 }
 
 /// Returns the time after which sales will be missing. For an entry, only the end of the segment before it is known.
@@ -228,14 +220,6 @@ async fn check_parent_is_off(store: &Store, wait: Duration) -> Result<(), Failur
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-}
-
-/// Keeps the shop's other clusters from selling after a boot, and from being the default of a later restore.
-async fn give_up_relatives(store: &Store) -> Result<(), Failure> {
-    let Some(own) = host::cluster_in(paths::DATA) else { return Ok(()) };
-    let catalog = Catalog::read(store).await?;
-    let is_relative = |other: &&str| *other != own && catalog.are_related(other, &own);
-    given_up::record(store, &Vec::from_iter(catalog.clusters().into_iter().filter(is_relative)), &own).await
 }
 
 #[cfg(test)]

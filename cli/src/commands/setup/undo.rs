@@ -11,11 +11,16 @@ use super::machines::{self, Machines};
 use super::render::Readers;
 use super::shop_file::{Shop, ShopFile};
 use super::state::{Former, Run, Task};
-use super::{apply, certificates, changes, checks, paths, reopen};
+use super::{apply, certificates, changes, checks, found, paths, reopen};
 use crate::backup::catalog::{Catalog, time};
-use crate::backup::given_up;
 use crate::backup::store::now_ms;
+use crate::backup::{Store, given_up};
 use crate::failure::Failure;
+
+/// What an operator must do for the buyers of a ledger that is given up. No other ledger knows of them.
+const REFUND_BUYERS: &str = "Buyers who have paid for such tickets need their money back. Where the shop goes on, run \
+                             `holdfast payments reconcile`, and refund each charge that is UnknownToLedger in Stripe's \
+                             dashboard.";
 
 /// Describes this machine's ledger before it is moved aside, and keeps copies of its files. `None`: there is none.
 pub fn record(run: &Run) -> Result<Option<Former>, Failure> {
@@ -94,6 +99,7 @@ pub async fn undo(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
         run.state.machines = None;
         run.finish()?;
         say!("This machine has no shop any more, and the old server may sell again once its node is restarted.");
+        remind_of_buyers(run);
         announce(run);
         return Ok(());
     };
@@ -112,11 +118,20 @@ pub async fn undo(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
     }
     reopen::start(run, shop).await?;
     apply::open(run, shop).await?;
+    let record = async |_: &mut Run| give_up_relatives(&checks::open_store(shop).await?).await;
+    run.once("Recording that this cluster is the shop", record).await?;
     run.state.returning = None;
     run.finish()?;
     say!("The shop is open at {}, with the ledger of before {}.", shop.public_url(), time(former.moved_ms));
+    remind_of_buyers(run);
     announce(run);
     Ok(())
+}
+
+fn remind_of_buyers(run: &Run) {
+    if let Some(left) = &run.state.former {
+        say!("Tickets that only the ledger in {} has do not admit. {REFUND_BUYERS}", left.ledger);
+    }
 }
 
 fn own_settings() -> Result<Shop, Failure> {
@@ -142,7 +157,14 @@ async fn begin(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
     }
     host::ledger_aside()?;
     match &former {
-        Some(former) => check(former, is_unfinished).await?,
+        Some(former) => {
+            check(former, is_unfinished).await?;
+            // The other machines of three may be running again.
+            if former.machines.as_ref().is_none_or(Machines::is_lone) && !(run.state.is_open && found::sells(run).await)
+            {
+                reopen::check_no_other_sells(&former.settings()?).await?;
+            }
+        }
         None => say!("This machine had no ledger before the restore, so it will have no shop."),
     }
     if !is_unfinished && present.is_some() {
@@ -150,10 +172,11 @@ async fn begin(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
             checks::catalog(&own_settings()?).await?;
         }
         say!(
-            "The sales of the present ledger are moved aside with it. Their tickets stop admitting, and are on sale again."
+            "The sales of the present ledger are moved aside with it. Their tickets stop admitting, and are on sale \
+             again. {REFUND_BUYERS}"
         );
     }
-    run.confirm("No other restore of this shop may be running. Go back?")?;
+    run.confirm("Two shops would sell the same tickets, so no other server may sell. Go back?")?;
     let left = if is_unfinished || present.is_none() { None } else { record(run)? };
     run.state.former = left.map(|left| Former { is_undone: !is_redo, ..left });
     run.state.returning = former;
@@ -188,4 +211,12 @@ pub async fn give_up(cluster: Option<&str>, former: Option<&str>) -> Result<(), 
         Some(kept) => given_up::record(&store, cluster.as_slice(), kept).await,
         None => Ok(()),
     }
+}
+
+/// Keeps the shop's other clusters from selling after a boot, and from being the default of a later restore.
+pub async fn give_up_relatives(store: &Store) -> Result<(), Failure> {
+    let Some(own) = host::cluster_in(paths::DATA) else { return Ok(()) };
+    let catalog = Catalog::read(store).await?;
+    let is_relative = |other: &&str| *other != own && catalog.are_related(other, &own);
+    given_up::record(store, &Vec::from_iter(catalog.clusters().into_iter().filter(is_relative)), &own).await
 }

@@ -87,7 +87,7 @@ impl RollbackGuard {
         let (place, store) = (&self.target.place, StoreClient::new(self.target.clone()));
         let backup = store.newest_backup().await?;
         if let Some(successor) = store.call::<Option<String>>(Step::Successor).await? {
-            self.stop(replaced(place, &successor));
+            self.stop(replaced(place, &successor, self.data.is_none()));
             return Ok(Verdict::Replaced(backup));
         }
         let archiver = Archiver::new(ArchiveStatus::new(self.node.clone()), store);
@@ -107,11 +107,12 @@ impl RollbackGuard {
 }
 
 /// Describes a cluster that was replaced. A restore would only make a third one.
-fn replaced(place: &str, successor: &str) -> String {
+fn replaced(place: &str, successor: &str, is_of_setup: bool) -> String {
+    let undo = if is_of_setup { "`holdfast setup undo` on its machine, or else " } else { "" };
     format!(
         "Nobody can buy here, because cluster {successor} has replaced this one, and has backups in {place}. If the shop \
-         has moved, stop this server for good. If that cluster was a rehearsal, stop it, run `holdfast backup prune \
-         --from {place} --cluster {successor} --keep 0`, and restart this node."
+         has moved, stop this server for good. If that cluster was a rehearsal and has ended, run {undo}`holdfast backup \
+         prune --from {place} --cluster {successor} --keep 0`. Then restart this node."
     )
 }
 

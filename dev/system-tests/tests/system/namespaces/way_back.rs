@@ -49,4 +49,7 @@ async fn only_one_of_two_servers_sells() {
     servers.on(FIRST, "fails_with 'has replaced this one' holdfast setup; here /readyz | grep 'not ready'");
     servers.on(SECOND, &format!("{}fails_with '' systemctl is-active holdfast", guides.undo));
     servers.on(FIRST, "systemctl restart holdfast; eventually here /healthz --fail; is_the_former_cluster");
+    servers.hosting.withdraw_records(&[SECOND.name]);
+    servers.hosting.add_record(FIRST.address());
+    servers.on(SECOND, "fails_with 'still sells' holdfast setup redo");
 }
