@@ -130,7 +130,7 @@ pub async fn run(
             () = backup_needed(&job.archive, job.gap_backoff_ends) => None,
         };
         health.running(interval, job.advance(drilled)).await;
-        while job.guard.has_stopped().await {
+        while job.guard.has_stopped() {
             tokio::time::sleep(interval.min(SURVEY_INTERVAL)).await;
             job.guard.reconsider(&job.store).await;
         }
@@ -148,7 +148,7 @@ async fn backup_needed(archive: &ArchiveStatus, earliest: Instant) {
 impl Job {
     /// Does everything that is due at the store.
     async fn advance(&mut self, drilled: Option<(String, Result<bool, Failure>)>) {
-        if self.guard.has_stopped().await {
+        if self.guard.has_stopped() {
             return;
         }
         if let Some((backup, result)) = drilled {
@@ -158,7 +158,7 @@ impl Job {
         if is_readable && let Err(failure) = self.archive.review(&self.store).await {
             tracing::warn!(%failure, "the log archive cannot be listed");
         }
-        if is_readable && self.guard.check().await.is_err() && self.guard.has_stopped().await {
+        if is_readable && self.guard.check().await.is_err() && self.guard.has_stopped() {
             return;
         }
         let is_wanted = self.health.has_failed(Cause::Backup) || self.needs_replacement() || self.survey.seems_ended;

@@ -5,13 +5,12 @@
 //! the store before the two were compared. A store that does not respond stops no sale.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_raft::archive::{ArchiveStatus, ArchiveStore, Archiver, Position, SegmentName};
 use holdfast_raft::node::{Node, ProblemKind};
-use tokio::sync::Mutex;
 
 use super::client::StoreClient;
 use super::steps::{Step, Target};
@@ -37,23 +36,27 @@ pub struct RollbackGuard {
     /// The data directory that the advice names. `None`: `holdfast setup` has made the node, and has its own commands.
     data: Option<PathBuf>,
     verdict: Mutex<Option<Verdict>>,
+    /// Held during a comparison, which hangs if the store does.
+    comparing: tokio::sync::Mutex<()>,
 }
 
 impl RollbackGuard {
     pub fn new(node: Node, target: Target, data: Option<PathBuf>) -> RollbackGuard {
-        RollbackGuard { node, target, data, verdict: Mutex::default() }
+        RollbackGuard { node, target, data, verdict: Mutex::default(), comparing: Default::default() }
+    }
+
+    fn verdict(&self) -> MutexGuard<'_, Option<Verdict>> {
+        self.verdict.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Fails unless the node is known to have all that the store has.
     pub async fn check(&self) -> Result<(), Failure> {
-        let mut verdict = self.verdict.lock().await;
-        if verdict.is_none() {
-            *verdict = Some(self.compare().await?);
+        let _comparing = self.comparing.lock().await;
+        if self.verdict().is_none() {
+            let verdict = self.compare().await?;
+            *self.verdict() = Some(verdict);
         }
-        match *verdict {
-            Some(Verdict::Current) => Ok(()),
-            _ => Err(Failure::failed("the store has sales that this node lacks")),
-        }
+        if self.has_stopped() { Err(Failure::failed("the store has sales that this node lacks")) } else { Ok(()) }
     }
 
     /// Compares as soon as there is a quorum, which may be long after the start if this node is the first to boot.
@@ -66,17 +69,17 @@ impl RollbackGuard {
     }
 
     /// Returns whether the comparison has stopped the node.
-    pub async fn has_stopped(&self) -> bool {
-        self.verdict.lock().await.is_some_and(|verdict| verdict != Verdict::Current)
+    pub fn has_stopped(&self) -> bool {
+        self.verdict().is_some_and(|verdict| verdict != Verdict::Current)
     }
 
     /// Repeats the comparison of a node that seemed replaced, if another member has made a backup since. The node was
     /// then restarted just after a rehearsal, before its leader had noticed that.
     pub async fn reconsider(&self, store: &StoreClient) {
-        let Some(Verdict::Replaced(backup)) = *self.verdict.lock().await else { return };
+        let Some(Verdict::Replaced(backup)) = *self.verdict() else { return };
         if store.newest_backup().await.is_ok_and(|newest| newest.map(|it| it.index) > backup.map(|it| it.index)) {
             tracing::info!("this cluster has made a backup, so it was not replaced");
-            *self.verdict.lock().await = None;
+            *self.verdict() = None;
             self.node.report_problem(ProblemKind::RolledBack, None);
             // The backups repeat a comparison that fails.
             let _ = self.check().await;

@@ -36,7 +36,7 @@ keeps_the_former_settings() {
     restarts 0 fails_with 'not yes' at_terminal no holdfast setup
     ANSWERS='' holdfast setup >output
     grep -x '  stripe.secret-key' output
-    copy=$(sed -n 's/.*holdfast setup --from \([^`]*\)` applies them again.*/\1/p' output)
+    copy=$(grep -o 'setup --from /var/[a-z0-9_./-]*' output | cut -d ' ' -f 3)
     restarts 1 holdfast setup --from "$copy"
     grep sk_live_of_yours /etc/holdfast/generated/payments.env
 }
