@@ -15,13 +15,12 @@ use rand::seq::SliceRandom;
 use tokio::time::sleep;
 
 use super::clocks::elapsed;
-use super::firewall::Firewall;
 use super::hard_states::HardState;
 use super::liveness::ballast;
 use super::members::{http_addr, ip};
 use super::points::{Armed, Reached};
 use super::rpc::Propose;
-use super::{CLIENTS_FROM, POLL_INTERVAL, World, latency, service_number, take};
+use super::{CLIENTS_FROM, Firewall, POLL_INTERVAL, World, latency, service_number, take};
 use crate::random::stream;
 use crate::schedule::{Corruption, FaultKind, Part, ScheduledFault, Scope, Target};
 
@@ -192,7 +191,7 @@ impl World {
             | FaultKind::SlowPeer { .. }
             | FaultKind::Bandwidth { .. } => self.env.network.begin(id, fault.what.clone(), target.map(ip)),
             FaultKind::Firewall { .. } => {
-                self.firewalls.lock().insert(node(), Firewall::new());
+                self.firewalls.lock().insert(node(), Firewall { since: elapsed(), is_excused: None });
                 self.env.network.begin(id, fault.what.clone(), target.map(ip));
             }
             FaultKind::WrongPeer { at, reaches } => self.env.network.detour(id, ip(at), ip(reaches)),

@@ -9,19 +9,6 @@ use super::World;
 use super::clocks::elapsed;
 use crate::schedule::FIREWALL_KNOWN_MS;
 
-/// The rule in front of one machine.
-pub(super) struct Firewall {
-    since: Duration,
-    /// Whether the machine's first victory is excused. `None` while it has won no election.
-    pub is_excused: Option<bool>,
-}
-
-impl Firewall {
-    pub fn new() -> Firewall {
-        Firewall { since: elapsed(), is_excused: None }
-    }
-}
-
 impl World {
     /// Judges the first victory of a machine behind a firewall. No leader has appended anything since the last one
     /// failed, so the logs are still those of that moment.

@@ -66,7 +66,6 @@ use tokio::time::sleep;
 
 use consensus::Consensus;
 use environment::Environment;
-use firewall::Firewall;
 use health::leader_of;
 use members::ip;
 use points::Armed;
@@ -91,6 +90,13 @@ const OPERATOR_IP: std::net::Ipv4Addr = std::net::Ipv4Addr::new(10, 0, 9, 9);
 /// Returns the operator's machine. It never fails, so it also carries requests that outlive their callers.
 fn outside() -> NodeHandle {
     Handle::current().get_node("operator").expect("every world has an operator")
+}
+
+/// The rule in front of one machine that keeps it from opening connections.
+struct Firewall {
+    since: Duration,
+    /// Whether the machine's first victory is excused. `None` while it has won no election.
+    is_excused: Option<bool>,
 }
 
 /// The cluster.
