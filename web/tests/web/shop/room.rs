@@ -89,9 +89,13 @@ async fn a_turn_that_has_ended_is_never_announced() {
     for visitor in [&entered, &absent] {
         let over = visitor.get(&room).await.is(200).has("Your turn is over").has_not("It is your turn");
         visitor.get(&here).await.is(200).has_not("Your turn");
-        visitor.submit(&here, &join, &[]).await.is(303);
-        let again = visitor.get(&room).await.is(200).has("data-phase=\"line\"");
-        assert_ne!(again.after("data-receipt=\""), over.after("data-receipt=\""));
+        // A new token goes straight through, once the empty room has caught up with the time.
+        if visitor.submit(&here, &join, &[]).await.is(303).location == here {
+            visitor.get(&here).await.is(200).has("Your turn");
+        } else {
+            let again = visitor.get(&room).await.is(200).has("data-phase=\"line\"");
+            assert_ne!(again.after("data-receipt=\""), over.after("data-receipt=\""));
+        }
     }
 }
 
