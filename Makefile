@@ -67,7 +67,7 @@ unexport MAKEFLAGS
 unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCREMENTAL RUST_TEST_THREADS
 
 .PHONY: run build env check test-crate test test-long test-build sim sim-build walk models fmt clippy scripts fuzz soak drill upgrade-test
-.PHONY: mutants mutants-ledger mutants-safety mutants-build
+.PHONY: dev mutants-safety
 .PHONY: doc audit tidy setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
 .PHONY: bench-payouts bench-drill bench-stadium bench-crowd bench-large
@@ -192,27 +192,13 @@ fuzz: setup
 upgrade-test: tools-check
 	HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(IGNORED_TESTS) -E 'test(a_released_cluster)'
 
-# The mutation score of the simulator's seeds, and the branches that they never take. OPTIONS='--sample 30 --seeds 30' is shorter.
-mutants: mutants-build
-	$(MUTATE) score "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/sim" $(OPTIONS)
-
-# The same for the ledger's own tests. A survivor runs all of them, which repays the time that it takes to optimise them.
-mutants-ledger: export CARGO_PROFILE_DEV_OPT_LEVEL := 1
-mutants-ledger: MUTANTS := $(MUTANTS)-ledger
-mutants-ledger: setup
-	$(MUTATE) copy "$(MUTANTS)" --ledger
-	$(MUTANT_TESTS) -p holdfast-ledger
-	$(MUTANT_PROGRAMS) | xargs $(MUTATE) score "$(MUTANTS)" $(OPTIONS)
-
 # Removes each step of the safety arguments in dev/mutation/safety.txt, and requires that a seed or a test fails.
-mutants-safety: mutants-build
+mutants-safety: setup
+	$(MUTATE) copy "$(MUTANTS)"
+	$(IN_MUTANTS) $(MADSIM) cargo build --profile sim --locked -p holdfast-sim
 	export $(QUICK_ROCKSDB) && $(MUTANT_TESTS) -p holdfast-features -p holdfast-raft -p holdfast-events -p holdfast-services
 	export $(QUICK_ROCKSDB) && $(MUTANT_PROGRAMS) | LD_LIBRARY_PATH="$$HOLDFAST_RUN_PATH" \
 		xargs $(MUTATE) steps "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/sim" $(OPTIONS)
-
-mutants-build: setup
-	$(MUTATE) copy "$(MUTANTS)"
-	$(IN_MUTANTS) $(MADSIM) cargo build --profile sim --locked -p holdfast-sim
 
 # Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target directory.
 screens: tools-browser

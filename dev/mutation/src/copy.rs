@@ -14,15 +14,12 @@ pub const SITES: &str = "sites.tsv";
 /// The list of the copy's files, by which the next copy removes those that the clone no longer has.
 const FILES: &str = "files.txt";
 
-/// The module that is rewritten for the ledger's tests, with all that it declares. It always gets the switches.
-pub const LEDGER: &str = "ledger/src/lib.rs";
-/// The modules that are rewritten for seeds.
-pub const SIMULATED: [&str; 3] = ["raft/src/lib.rs", "services/src/payments/mod.rs", "events/relay/src/lib.rs"];
-/// Modules that stay as they are, because they belong to the tests: planted bugs, checks and test doubles.
-const LEFT_OUT: [&str; 10] = [
-    "ledger/src/invariants",
-    "ledger/src/next",
-    "ledger/src/planted",
+/// The module that gets the switches, because all rewritten crates depend on it.
+const LEDGER: &str = "ledger/src/lib.rs";
+/// The modules that are rewritten, with all that they declare.
+const SIMULATED: [&str; 3] = ["raft/src/lib.rs", "services/src/payments/mod.rs", "events/relay/src/lib.rs"];
+/// Modules that stay as they are, because they belong to the tests: hooks and test doubles.
+const LEFT_OUT: [&str; 7] = [
     "raft/src/disk/simulated",
     "raft/src/engine/simulated",
     "raft/src/failpoint",
@@ -34,13 +31,13 @@ const LEFT_OUT: [&str; 10] = [
 /// Each file has this many numbers for its sites. So a change in one file leaves the others' copies as they are.
 const FILE_SITES_MAX: u32 = 1_000;
 
-/// Copies the files of the clone at `root` to `dir/source`, and lists the sites of `modules` in `dir`.
-pub fn copy(root: &Path, dir: &Path, modules: &[&str]) -> Result<()> {
+/// Copies the files of the clone at `root` to `dir/source`, and lists the sites in `dir`.
+pub fn copy(root: &Path, dir: &Path) -> Result<()> {
     let mut files = BTreeMap::new();
     for path in tracked(root)?.split_terminator('\0').filter(|path| root.join(path).is_file()) {
         files.insert(path.to_string(), fs::read(root.join(path)).map_err(|error| format!("{path}: {error}"))?);
     }
-    let sites = rewrite_all(&mut files, modules)?;
+    let sites = rewrite_all(&mut files)?;
     let source = dir.join("source");
     for gone in read(&dir.join(FILES)).unwrap_or_default().lines().filter(|path| !files.contains_key(*path)) {
         let _ = fs::remove_file(source.join(gone));
@@ -48,8 +45,7 @@ pub fn copy(root: &Path, dir: &Path, modules: &[&str]) -> Result<()> {
     write(&dir.join(FILES), files.keys().map(|path| format!("{path}\n")).collect::<String>().as_bytes())?;
     files.iter().try_for_each(|(path, content)| write(&source.join(path), content))?;
     write(&dir.join(SITES), sites.iter().map(|site| format!("{site}\n")).collect::<String>().as_bytes())?;
-    let mutations = sites.iter().filter(|site| site.is_mutation()).count();
-    eprintln!("{mutations} mutations in {}", source.display());
+    eprintln!("{} mutations in {}", sites.len(), source.display());
     Ok(())
 }
 
@@ -64,10 +60,10 @@ fn tracked(root: &Path) -> Result<String> {
     Ok(String::from_utf8(listed.stdout)?)
 }
 
-/// Rewrites the modules `roots` among `files`, adds the switches, and returns the sites.
-fn rewrite_all(files: &mut BTreeMap<String, Vec<u8>>, roots: &[&str]) -> Result<Vec<Site>> {
+/// Rewrites the simulated modules among `files`, adds the switches, and returns the sites.
+fn rewrite_all(files: &mut BTreeMap<String, Vec<u8>>) -> Result<Vec<Site>> {
     let (mut sites, mut first) = (Vec::new(), 0);
-    let mut open: Vec<String> = roots.iter().map(|root| root.to_string()).collect();
+    let mut open: Vec<String> = SIMULATED.map(String::from).into();
     while let Some(path) = open.pop() {
         let content = files.get_mut(&path).ok_or(format!("{path} is missing"))?;
         let rewritten = rewrite(&path, str::from_utf8(content)?, first)?;
@@ -86,7 +82,7 @@ fn rewrite_all(files: &mut BTreeMap<String, Vec<u8>>, roots: &[&str]) -> Result<
     }
     files.insert("ledger/src/switches.rs".into(), include_bytes!("switches.rs").into());
     files.entry(LEDGER.into()).or_default().extend(b"\nextern crate self as holdfast_ledger;\npub mod switches;\n");
-    for root in roots.iter().chain([&LEDGER]) {
+    for root in SIMULATED.iter().chain([&LEDGER]) {
         files.entry(root.to_string()).or_default().splice(..0, *b"#![allow(warnings)] ");
     }
     sites.sort_by(|one, other| (&one.file, one.line).cmp(&(&other.file, other.line)));
@@ -102,26 +98,27 @@ mod tests {
         let code = "fn f() { g(); }";
         let mut files = BTreeMap::from(
             [
-                (LEDGER, "mod entry; mod planted; #[cfg(test)] mod market;"),
-                ("ledger/src/entry/mod.rs", "mod locks;"),
-                ("ledger/src/entry/locks.rs", code),
-                ("ledger/src/planted.rs", code),
-                ("ledger/src/market.rs", code),
-                (SIMULATED[0], code),
+                (SIMULATED[0], "mod network; mod witness; #[cfg(test)] mod tests;"),
+                ("raft/src/network/mod.rs", "mod floors;"),
+                ("raft/src/network/floors.rs", code),
+                ("raft/src/witness.rs", code),
+                ("raft/src/tests.rs", code),
+                (SIMULATED[1], ""),
+                (SIMULATED[2], ""),
             ]
             .map(|(path, text)| (path.to_string(), text.as_bytes().to_vec())),
         );
-        let sites = rewrite_all(&mut files, &[LEDGER]).expect("valid code");
-        let found: Vec<_> = sites.iter().map(|site| (site.file.as_str(), site.number, site.is_mutation())).collect();
-        assert_eq!(found, [("ledger/src/entry/locks.rs", 2_000, true)]);
-        assert_eq!(files["ledger/src/planted.rs"], code.as_bytes());
+        let sites = rewrite_all(&mut files).expect("valid code");
+        let found: Vec<_> = sites.iter().map(|site| (site.file.as_str(), site.number)).collect();
+        assert_eq!(found, [("raft/src/network/floors.rs", 4_000)]);
+        assert_eq!(files["raft/src/witness.rs"], code.as_bytes());
     }
 
     #[test]
     fn the_ledger_gets_the_switches_of_other_crates_and_no_mutation() {
         let paths = SIMULATED.into_iter().chain([LEDGER]);
         let mut files = paths.map(|path| (path.to_string(), b"fn f() { g(); }".to_vec())).collect();
-        let sites = rewrite_all(&mut files, &SIMULATED).expect("valid code");
+        let sites = rewrite_all(&mut files).expect("valid code");
         let mut expected = SIMULATED;
         expected.sort_unstable();
         assert_eq!(sites.iter().map(|site| site.file.as_str()).collect::<Vec<_>>(), expected);

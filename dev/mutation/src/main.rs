@@ -1,5 +1,4 @@
-//! `make mutants`, `make mutants-ledger` and `make mutants-safety`: which mutations the simulator's seeds or the tests
-//! catch, and the branches that none of them takes.
+//! `make mutants-safety`: removes each step of the safety arguments, and requires that a seed or a test fails.
 //!
 //! `copy` writes the sources with all mutations compiled in and switched off. The Makefile builds the programs from
 //! that copy. They run in one process for each [case](cases) and mutation.
@@ -9,11 +8,11 @@ mod copy;
 mod report;
 mod rewrite;
 mod runs;
-mod score;
 mod site;
 mod steps;
 #[cfg(test)]
 mod switches;
+mod verdicts;
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -26,28 +25,24 @@ use pico_args::Arguments;
 type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>;
 
 const USAGE: &str = "\
-usage: holdfast-mutation copy DIR [--ledger]
-       holdfast-mutation score DIR [OPTIONS] [PROGRAM...]
+usage: holdfast-mutation copy DIR
        holdfast-mutation steps DIR [OPTIONS] [PROGRAM...]
 
 copy   writes the clone in the current directory to DIR/source, with all mutations
-       of the code that seeds test, or of the ledger
-score  runs a sample of the mutations on the seeds, and on the tests of the PROGRAMs;
-       all are built from DIR/source, and a second call continues the first
-steps  does the same with the steps in safety.txt, and fails if one can be removed
+       of the code that seeds test
+steps  removes each step in safety.txt, and fails unless a seed or a test of the
+       PROGRAMs notices it; all are built from DIR/source, and a second call
+       continues the first
 
   --simulator FILE  the program that runs the seeds
   --seeds N         run the seeds from 0 to N - 1 [200]
   --tries N         run a mutation on at most N of the seeds that reach it [all]
-  --sample N        number of mutations [100]
-  --sample-seed N   seed of the sample [1]
-  --only PREFIX     only the mutations whose FILE:LINE begins like this
+  --only PREFIX     only the steps whose FILE:LINE begins like this
   --jobs N          runs at a time [the number of cores]";
 
 enum Task {
-    Copy { dir: PathBuf, modules: &'static [&'static str] },
-    Score { dir: PathBuf, plan: score::Plan },
-    Steps { dir: PathBuf, plan: score::Plan },
+    Copy { dir: PathBuf },
+    Steps { dir: PathBuf, plan: verdicts::Plan },
 }
 
 fn main() -> ExitCode {
@@ -59,8 +54,7 @@ fn main() -> ExitCode {
         }
     };
     let done = match task {
-        Task::Copy { dir, modules } => copy::copy(Path::new("."), &dir, modules),
-        Task::Score { dir, plan } => measure(&dir, &plan),
+        Task::Copy { dir } => copy::copy(Path::new("."), &dir),
         Task::Steps { dir, plan } => remove_steps(&dir, &plan),
     };
     done.inspect_err(|error| eprintln!("holdfast-mutation: {error}")).map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS)
@@ -68,13 +62,9 @@ fn main() -> ExitCode {
 
 fn parse(mut arguments: Arguments) -> Result<Task> {
     let task = match arguments.subcommand()?.as_deref() {
-        Some("copy") => {
-            let modules: &[_] = if arguments.contains("--ledger") { &[copy::LEDGER] } else { &copy::SIMULATED };
-            Task::Copy { dir: arguments.free_from_str()?, modules }
-        }
-        Some("score") => parse_plan(&mut arguments).map(|(dir, plan)| Task::Score { dir, plan })?,
+        Some("copy") => Task::Copy { dir: arguments.free_from_str()? },
         Some("steps") => parse_plan(&mut arguments).map(|(dir, plan)| Task::Steps { dir, plan })?,
-        _ => return Err("expected `copy`, `score` or `steps`".into()),
+        _ => return Err("expected `copy` or `steps`".into()),
     };
     match arguments.finish().first() {
         Some(unknown) => Err(format!("unexpected argument {}", unknown.display()).into()),
@@ -82,12 +72,10 @@ fn parse(mut arguments: Arguments) -> Result<Task> {
     }
 }
 
-fn parse_plan(arguments: &mut Arguments) -> Result<(PathBuf, score::Plan)> {
+fn parse_plan(arguments: &mut Arguments) -> Result<(PathBuf, verdicts::Plan)> {
     let simulator: Option<PathBuf> = arguments.opt_value_from_str("--simulator")?;
     let seeds = 0..arguments.opt_value_from_str("--seeds")?.unwrap_or(200);
-    let mut plan = score::Plan {
-        sample: arguments.opt_value_from_str("--sample")?.unwrap_or(100),
-        sample_seed: arguments.opt_value_from_str("--sample-seed")?.unwrap_or(1),
+    let mut plan = verdicts::Plan {
         tries: arguments.opt_value_from_str("--tries")?.unwrap_or(usize::MAX),
         only: arguments.opt_value_from_str("--only")?.unwrap_or_default(),
         jobs: arguments.opt_value_from_str("--jobs")?.unwrap_or(thread::available_parallelism()?),
@@ -95,34 +83,20 @@ fn parse_plan(arguments: &mut Arguments) -> Result<(PathBuf, score::Plan)> {
     };
     let dir: PathBuf = arguments.free_from_str()?;
     while let Some(program) = arguments.opt_free_from_str::<PathBuf>()? {
-        plan.cases.extend(cases::tests_of(&program, &dir.join("source"))?);
+        plan.cases.extend(cases::tests_of(&program)?);
     }
     Ok((dir, plan))
 }
 
-/// Runs the cases and the sample, prints the tables, and writes the list of branches that no case took.
-fn measure(dir: &Path, plan: &score::Plan) -> Result<()> {
-    let (sites, runs) = (sites(dir)?, runs::Runs::open(dir, &plan.cases)?);
-    let baseline = score::Baseline::of(plan, &|case| runs.unchanged(case))?;
-    let untaken = dir.join("untaken.md");
-    write(&untaken, report::untaken(&sites, &baseline).as_bytes())?;
-    println!("{}", report::coverage(&sites, &baseline));
-    println!("The branches that no case took, by file: {}\n", untaken.display());
-    let sample = score::sample(&sites, &baseline.reached, plan);
-    let verdicts = score::judge_all(sample, &baseline, plan, &|mutation, run| runs.mutated(mutation, run))?;
-    print!("{}", report::score(&verdicts, plan));
-    Ok(())
-}
-
 /// Removes each step of the safety arguments, and prints which case fails then.
-fn remove_steps(dir: &Path, plan: &score::Plan) -> Result<()> {
+fn remove_steps(dir: &Path, plan: &verdicts::Plan) -> Result<()> {
     let (sites, runs) = (sites(dir)?, runs::Runs::open(dir, &plan.cases)?);
     let mut steps = steps::find(steps::STEPS, &sites)?;
     steps.retain(|(site, _)| site.place().starts_with(&plan.only));
-    let baseline = score::Baseline::of(plan, &|case| runs.unchanged(case))?;
-    println!("{}", report::coverage(&sites, &baseline));
+    let baseline = verdicts::Baseline::of(plan, &|case| runs.unchanged(case))?;
+    println!("{}", report::baseline(&baseline));
     let removals = steps.iter().map(|(site, _)| *site).collect();
-    let verdicts = score::judge_all(removals, &baseline, plan, &|mutation, run| runs.mutated(mutation, run))?;
+    let verdicts = verdicts::judge_all(removals, &baseline, plan, &|mutation, run| runs.mutated(mutation, run))?;
     print!("{}", report::steps(&steps, &verdicts, &plan.cases));
     match verdicts.iter().filter(|(_, verdict)| verdict.caught_by().is_none()).count() {
         0 => Ok(()),

@@ -1,44 +1,30 @@
-//! Sites: the numbered places of the source at which a run can be mutated, or notes a branch that it takes.
+//! Sites: the numbered places of the source at which a run can be mutated.
 
 use std::fmt;
 use std::str::FromStr;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// Mutation: a condition has the opposite value.
-    Negate,
-    /// Mutation: `<` and `<=`, or `>` and `>=`, are exchanged.
-    Boundary,
-    /// Mutation: a statement is not executed.
+    /// A condition is always true.
+    Always,
+    /// A condition is never true.
+    Never,
+    /// A statement is not executed.
     Drop,
-    /// Branch: a condition is true.
-    True,
-    /// Branch: a condition is false.
-    False,
-    /// Branch: a pattern matches.
-    Match,
-    /// Branch: a pattern does not match.
-    Mismatch,
 }
 
 impl Kind {
-    const ALL: [Kind; 7] =
-        [Kind::Negate, Kind::Boundary, Kind::Drop, Kind::True, Kind::False, Kind::Match, Kind::Mismatch];
-
-    pub fn name(self) -> &'static str {
-        match self {
-            Kind::Negate => "negate",
-            Kind::Boundary => "boundary",
-            Kind::Drop => "drop",
-            Kind::True => "true",
-            Kind::False => "false",
-            Kind::Match => "match",
-            Kind::Mismatch => "mismatch",
-        }
+    pub fn named(name: &str) -> Option<Kind> {
+        [Kind::Always, Kind::Never, Kind::Drop].into_iter().find(|kind| kind.name() == name)
     }
 
-    pub fn is_branch(self) -> bool {
-        !matches!(self, Kind::Negate | Kind::Boundary | Kind::Drop)
+    /// Returns its name in `safety.txt`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Kind::Always => "always",
+            Kind::Never => "never",
+            Kind::Drop => "drop",
+        }
     }
 }
 
@@ -54,10 +40,6 @@ pub struct Site {
 }
 
 impl Site {
-    pub fn is_mutation(&self) -> bool {
-        !self.kind.is_branch()
-    }
-
     pub fn place(&self) -> String {
         format!("{}:{}", self.file, self.line)
     }
@@ -77,7 +59,7 @@ impl FromStr for Site {
         let [number, kind, file, line, text] = row.split('\t').collect::<Vec<_>>()[..] else {
             return Err(format!("not a site: {row}").into());
         };
-        let kind = Kind::ALL.into_iter().find(|known| known.name() == kind).ok_or(format!("not a site: {row}"))?;
+        let kind = Kind::named(kind).ok_or(format!("not a site: {row}"))?;
         Ok(Site { number: number.parse()?, kind, file: file.into(), line: line.parse()?, text: text.into() })
     }
 }

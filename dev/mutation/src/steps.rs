@@ -14,12 +14,7 @@ pub fn find<'a>(list: &'a str, sites: &'a [Site]) -> Result<Vec<(&'a Site, &'a s
             continue;
         };
         let (removal, nth) = removal.split_once(' ').unwrap_or((removal, "1"));
-        let kind = match removal {
-            "always" => Kind::False,
-            "never" => Kind::True,
-            "drop" => Kind::Drop,
-            _ => return Err(format!("not a step: {line}").into()),
-        };
+        let kind = Kind::named(removal).ok_or(format!("not a step: {line}"))?;
         let matches = sites.iter().filter(|site| site.file == file && site.kind == kind && site.text.starts_with(code));
         let nth: usize = nth.parse()?;
         let site = matches.zip(1..).find(|(_, number)| *number == nth);
@@ -40,7 +35,7 @@ mod tests {
     fn a_step_names_the_branch_that_it_removes() {
         let sites = rewrite("a.rs", "fn f() { if a() {} if a() {} }", 0).expect("valid code").sites;
         let found = find("a.rs\nalways 2 | a( | text", &sites).expect("a step");
-        assert_eq!((found[0].0.number, found[0].0.kind, found[0].1), (5, Kind::False, "text"));
+        assert_eq!((found[0].0.number, found[0].0.kind, found[0].1), (3, Kind::Always, "text"));
         assert!(find("a.rs\nalways 3 | a( | text", &sites).is_err());
     }
 

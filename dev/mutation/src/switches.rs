@@ -18,8 +18,7 @@ static RECORD: LazyLock<Option<File>> =
     LazyLock::new(|| Some(File::create(std::env::var_os("HOLDFAST_REACHED")?).expect("HOLDFAST_REACHED is writable")));
 
 /// Notes that a site is reached.
-#[inline(never)]
-pub fn reach(site: u32) {
+fn reach(site: u32) {
     let reached = &REACHED[site as usize];
     if !reached.load(Ordering::Relaxed) {
         reached.store(true, Ordering::Relaxed);
@@ -36,14 +35,8 @@ pub fn is_on(site: u32) -> bool {
     *CHOSEN == Some(site)
 }
 
-/// Returns a condition's value, or the opposite. The two sites after `site` are its branches: true, then false.
-/// A branch that is switched on is never taken.
+/// Returns a condition's value, unless it is fixed: `site` makes it never true, and the next site always.
 #[inline(never)]
 pub fn condition(site: u32, value: bool) -> bool {
-    value != (is_on(site + if value { 1 } else { 2 }) | is_on(site))
-}
-
-/// Compares two values, or gives the opposite result for equal ones.
-pub fn compare<T: PartialOrd + ?Sized>(site: u32, left: &T, right: &T, holds: fn(&T, &T) -> bool) -> bool {
-    holds(left, right) != (left == right && is_on(site))
+    value != is_on(if value { site } else { site + 1 })
 }

@@ -1,6 +1,6 @@
-//! The code that is not rewritten: tests, planted bugs, constants, metrics, and code that only panics or prints.
+//! The code that is not rewritten: tests, planted bugs, constants, metrics, and code that only prints.
 
-use syn::{Attribute, BinOp, Block, Expr, Signature, Stmt};
+use syn::{Attribute, BinOp, Expr, Signature};
 
 /// Beginnings of statements that are never dropped. A value that is freed later can stop a future from being `Send`,
 /// and failpoints and metrics decide nothing.
@@ -35,31 +35,12 @@ pub fn names_bug(text: &str) -> bool {
 /// Returns whether an expression is false, or does nothing, unless a bug is planted.
 pub fn needs_bug(expr: &Expr) -> bool {
     match expr {
-        Expr::Call(call) => matches!(&*call.func, Expr::Path(name) if last_is(&name.path, &["at_work"])),
+        Expr::Call(call) => {
+            matches!(&*call.func, Expr::Path(name) if name.path.segments.last().is_some_and(|last| last.ident == "at_work"))
+        }
         Expr::MethodCall(call) => needs_bug(&call.receiver),
         Expr::Paren(inner) => needs_bug(&inner.expr),
         Expr::Binary(both) => matches!(both.op, BinOp::And(_)) && (needs_bug(&both.left) || needs_bug(&both.right)),
         _ => false,
     }
-}
-
-pub fn is_panic(expr: &Expr) -> bool {
-    match expr {
-        Expr::Macro(call) => last_is(&call.mac.path, &["panic", "unreachable"]),
-        Expr::Block(inner) => panics(&inner.block),
-        _ => false,
-    }
-}
-
-/// Returns whether a block does nothing but panic.
-pub fn panics(block: &Block) -> bool {
-    match &block.stmts[..] {
-        [Stmt::Expr(expr, _)] => is_panic(expr),
-        [Stmt::Macro(call)] => last_is(&call.mac.path, &["panic", "unreachable"]),
-        _ => false,
-    }
-}
-
-fn last_is(path: &syn::Path, names: &[&str]) -> bool {
-    path.segments.last().is_some_and(|last| names.iter().any(|name| last.ident == name))
 }

@@ -1,12 +1,10 @@
-//! Rewrites one file, so that each mutation can be switched on at run time and each branch is noted.
+//! Rewrites one file, so that each mutation can be switched on at run time.
 //!
 //! | code | becomes |
 //! |---|---|
 //! | a condition `c`: of an `if`, a `while` or a guard, an operand of `&&` or `\|\|`, a comparison | `condition(N, c)` |
-//! | `a < b`, and the other orderings | also `compare(N, &(a), &(b), PartialOrd::lt)` |
 //! | a call, `+=` and the like, or an assignment to a field: `s;` | `if !is_on(N) { s; }` |
 //! | `if c { …; return; }`, also with `break` or `continue` | `if c { if !is_on(N) { …; return; } }` |
-//! | an arm of a `match`, and the outcomes of `if let` and `let … else` | begins with `reach(N);` |
 //!
 //! The text is edited in place and gets no new lines, so a panic names the line of the original. The arguments of
 //! macros stay as they are, and with them all assertions.
@@ -82,11 +80,6 @@ impl Rewriter<'_> {
         self.edits.push((span.byte_range().end..span.byte_range().end, text.into()));
     }
 
-    /// Returns a statement that notes a new branch.
-    fn branch(&mut self, kind: Kind, span: Span) -> String {
-        format!(" {SWITCHES}::reach({});", self.site(kind, span))
-    }
-
     /// Rewrites an expression of the type `bool`: each of its operands, if it has `&&` or `||`.
     fn condition(&mut self, expr: &Expr) {
         match expr {
@@ -105,38 +98,10 @@ impl Rewriter<'_> {
     /// Rewrites a condition that has no `&&` or `||` at its top.
     fn operand(&mut self, expr: &Expr) {
         let span = expr.span();
-        let [site, ..] = [Kind::Negate, Kind::True, Kind::False].map(|kind| self.site(kind, span));
+        let [site, _] = [Kind::Never, Kind::Always].map(|kind| self.site(kind, span));
         self.before(span, format!("{SWITCHES}::condition({site}, "));
-        if let Expr::Binary(both) = expr
-            && let Some(method) = ordering(&both.op)
-        {
-            let site = self.site(Kind::Boundary, span);
-            self.before(span, format!("{SWITCHES}::compare({site}, &("));
-            self.visit_expr(&both.left);
-            self.edits.push((both.op.span().byte_range(), "), &(".into()));
-            self.visit_expr(&both.right);
-            self.after(span, format!("), PartialOrd::{method})"));
-        } else {
-            visit::visit_expr(self, expr);
-        }
+        visit::visit_expr(self, expr);
         self.after(span, ")");
-    }
-
-    /// Rewrites an `if` with a pattern. Both of its outcomes are branches.
-    fn if_let(&mut self, choice: &syn::ExprIf) {
-        let (condition, then) = (choice.cond.span(), &choice.then_branch);
-        let matched = self.branch(Kind::Match, condition);
-        self.after(then.brace_token.span.open(), matched);
-        self.visit_block(then);
-        let missed = self.branch(Kind::Mismatch, condition);
-        match &choice.else_branch {
-            Some((_, other)) => {
-                self.before(other.span(), format!("{{{missed} "));
-                self.visit_expr(other);
-                self.after(other.span(), " }");
-            }
-            None => self.after(then.brace_token.span.close(), format!(" else {{{missed} }}")),
-        }
     }
 }
 
@@ -194,17 +159,6 @@ impl<'ast> Visit<'ast> for Rewriter<'_> {
         }
     }
 
-    fn visit_local(&mut self, local: &'ast syn::Local) {
-        if let Some(syn::LocalInit { expr, diverge: Some((_, other)), .. }) = &local.init
-            && let Expr::Block(other) = &**other
-            && !exempt::panics(&other.block)
-        {
-            let missed = self.branch(Kind::Mismatch, local.let_token.span.join(expr.span()).expect("one file"));
-            self.after(other.block.brace_token.span.open(), missed);
-        }
-        visit::visit_local(self, local);
-    }
-
     fn visit_expr(&mut self, expr: &'ast Expr) {
         match expr {
             _ if exempt::needs_bug(expr) => {}
@@ -228,9 +182,7 @@ impl<'ast> Visit<'ast> for Rewriter<'_> {
         self.condition(&choice.cond);
         if exempt::needs_bug(&choice.cond) || exempt::names_planted(self.text(choice.cond.span())) {
             // Only the other branch is production code.
-        } else if binds(&choice.cond) {
-            return self.if_let(choice);
-        } else if choice.else_branch.is_none() && leaves(then) {
+        } else if !binds(&choice.cond) && choice.else_branch.is_none() && leaves(then) {
             let site = self.site(Kind::Drop, choice.span());
             self.after(then.brace_token.span.open(), format!(" if !{SWITCHES}::is_on({site}) {{"));
             self.visit_block(then);
@@ -243,30 +195,17 @@ impl<'ast> Visit<'ast> for Rewriter<'_> {
 
     fn visit_arm(&mut self, arm: &'ast syn::Arm) {
         let guard = arm.guard.as_ref().map(|(_, guard)| &**guard);
-        if exempt::has_cfg(&arm.attrs) || guard.is_some_and(exempt::needs_bug) || exempt::is_panic(&arm.body) {
+        if exempt::has_cfg(&arm.attrs) || guard.is_some_and(exempt::needs_bug) {
             return;
         }
         guard.into_iter().for_each(|guard| self.condition(guard));
-        let matched = self.branch(Kind::Match, arm.pat.span());
-        self.before(arm.body.span(), format!("{{{matched} "));
         self.visit_expr(&arm.body);
-        self.after(arm.body.span(), " }");
-    }
-}
-
-/// Returns the method of `PartialOrd` that an operator stands for.
-fn ordering(operator: &BinOp) -> Option<&'static str> {
-    match operator {
-        BinOp::Lt(_) => Some("lt"),
-        BinOp::Le(_) => Some("le"),
-        BinOp::Gt(_) => Some("gt"),
-        BinOp::Ge(_) => Some("ge"),
-        _ => None,
     }
 }
 
 fn is_condition(operator: &BinOp) -> bool {
-    matches!(operator, BinOp::And(_) | BinOp::Or(_) | BinOp::Eq(_) | BinOp::Ne(_)) || ordering(operator).is_some()
+    use BinOp::{And, Eq, Ge, Gt, Le, Lt, Ne, Or};
+    matches!(operator, And(_) | Or(_) | Eq(_) | Ne(_) | Lt(_) | Le(_) | Gt(_) | Ge(_))
 }
 
 /// Returns whether a condition has a `let`.

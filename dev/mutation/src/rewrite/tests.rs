@@ -9,32 +9,23 @@ fn body(code: &str) -> String {
 }
 
 #[test]
-fn each_operand_of_a_condition_can_be_negated() {
-    assert_eq!(body("while a && (b || !c) {}"), "while condition(0, a) && (condition(3, b) || condition(6, !c)) {}");
+fn each_operand_of_a_condition_can_be_fixed() {
+    assert_eq!(body("while a && (b || !c) {}"), "while condition(0, a) && (condition(2, b) || condition(4, !c)) {}");
     assert_eq!(body("all.any(|one| one == \"é\")"), "all.any(|one| condition(0, one == \"é\"))");
-}
-
-#[test]
-fn an_ordering_can_move_its_boundary() {
-    assert_eq!(body("a + 1 <= b"), "condition(0, compare(3, &(a + 1 ), &( b), PartialOrd::le))");
+    assert_eq!(body("a + 1 <= b"), "condition(0, a + 1 <= b)");
 }
 
 #[test]
 fn calls_assignments_and_early_exits_can_be_dropped() {
     assert_eq!(body("sync()?; n += 1; n"), "if !is_on(0) { sync()?; } if !is_on(1) { n += 1; } n");
     assert_eq!(body("let _ = send();"), "if !is_on(0) { let _ = send(); }");
-    assert_eq!(body("if a { return 1; } 2"), "if condition(0, a) { if !is_on(3) { return 1; } } 2");
+    assert_eq!(body("if a { return 1; } 2"), "if condition(0, a) { if !is_on(2) { return 1; } } 2");
 }
 
 #[test]
-fn patterns_note_their_branches() {
-    assert_eq!(
-        body("match a { A if b => 1, _ => panic!() }"),
-        "match a { A if condition(0, b) => { reach(3); 1 }, _ => panic!() }"
-    );
-    assert_eq!(body("if let A = a && b {}"), "if let A = a && condition(0, b) { reach(3);} else { reach(4); }");
-    assert_eq!(body("if let A = a { 1 } else { 2 }"), "if let A = a { reach(0); 1 } else { reach(1); { 2 } }");
-    assert_eq!(body("let A = a else { return };"), "let A = a else { reach(0); return };");
+fn a_pattern_stays_and_the_conditions_next_to_it_can_be_fixed() {
+    assert_eq!(body("match a { A if b => 1, _ => 2 }"), "match a { A if condition(0, b) => 1, _ => 2 }");
+    assert_eq!(body("if let A = a && b { return; }"), "if let A = a && condition(0, b) { return; }");
 }
 
 #[test]
@@ -52,7 +43,7 @@ fn tests_constants_assertions_and_planted_bugs_stay() {
     }
     assert_eq!(
         body("if a && !at_work(Bug::A) { g(); }"),
-        "if condition(0, a) && !at_work(Bug::A) { if !is_on(3) { g(); } }"
+        "if condition(0, a) && !at_work(Bug::A) { if !is_on(2) { g(); } }"
     );
 }
 
@@ -69,5 +60,4 @@ fn a_site_names_its_line_and_lines_stay() {
 #[test]
 fn switches_that_are_off_change_nothing() {
     assert!(switches::condition(0, true) && !switches::condition(0, false) && !switches::is_on(0));
-    assert!(switches::compare(0, &1, &1, PartialOrd::le) && !switches::compare(0, &1, &1, PartialOrd::lt));
 }

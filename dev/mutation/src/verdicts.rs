@@ -1,14 +1,12 @@
-//! The sample of mutations, and the verdict on each.
+//! The verdict on each mutation: the case that catches it, if any.
 //!
 //! A run is deterministic, so a mutation cannot change a case that does not reach it. Each case therefore runs once
 //! without a mutation, and a mutation runs only on the cases that reached it, until the first one fails.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::sync::Mutex;
 use std::thread;
-
-use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::Result;
 use crate::cases::Case;
@@ -16,14 +14,11 @@ use crate::runs::Run;
 use crate::site::Site;
 
 pub struct Plan {
-    /// The number of mutations.
-    pub sample: usize,
-    pub sample_seed: u64,
     /// Seeds come first.
     pub cases: Vec<Case>,
     /// The number of seeds on which a mutation runs at most.
     pub tries: usize,
-    /// The beginning of the places from which the sample is drawn.
+    /// The beginning of the places whose steps are removed.
     pub only: String,
     pub jobs: NonZeroUsize,
 }
@@ -33,8 +28,6 @@ pub struct Baseline {
     pub passed: Vec<Run>,
     /// Cases that fail without a mutation. They count for nothing.
     pub failed: Vec<String>,
-    /// The sites that any of the passed runs reached.
-    pub reached: BTreeSet<u32>,
 }
 
 impl Baseline {
@@ -47,8 +40,7 @@ impl Baseline {
         }
         // Seeds keep their order, and the fastest tests come first.
         passed.sort_by_key(|run| (!plan.cases[run.case].is_seed()).then_some((run.cpu_s * 1_000.0) as u64));
-        let reached = passed.iter().flat_map(|run| &run.reached).copied().collect();
-        Ok(Baseline { passed, failed: failed.iter().map(|run| plan.cases[run.case].name()).collect(), reached })
+        Ok(Baseline { passed, failed: failed.iter().map(|run| plan.cases[run.case].name()).collect() })
     }
 }
 
@@ -82,24 +74,6 @@ pub fn judge_all<'a>(
         eprintln!("{} {}: {verdict:?}", site.kind.name(), site.place());
         Ok((site, verdict))
     })
-}
-
-/// Returns the first mutations in a random order. The order depends on their code and not on their numbers, so a
-/// sample keeps most of its mutations when other code changes. Seeds get only those that they reach, because they do
-/// not run the code for real disks, networks and providers.
-pub fn sample<'a>(sites: &'a [Site], reached: &BTreeSet<u32>, plan: &Plan) -> Vec<&'a Site> {
-    let has_seeds = plan.cases.iter().any(Case::is_seed);
-    let mut repeats = BTreeMap::new();
-    let mut drawn = Vec::new();
-    for site in sites.iter().filter(|site| site.is_mutation()) {
-        let code = format!("{} {} {}", site.file, site.kind.name(), site.text);
-        let repeat = repeats.entry(code.clone()).and_modify(|repeat| *repeat += 1).or_insert(0);
-        if (!has_seeds || reached.contains(&site.number)) && site.place().starts_with(&plan.only) {
-            drawn.push((xxh3_64_with_seed(format!("{code} {repeat}").as_bytes(), plan.sample_seed), site));
-        }
-    }
-    drawn.sort_by_key(|(rank, _)| *rank);
-    drawn.into_iter().take(plan.sample).map(|(_, site)| site).collect()
 }
 
 fn judge(mutation: u32, cases: &[Run], plan: &Plan, run: &impl Fn(u32, &Run) -> Result<Run>) -> Result<Verdict> {
@@ -143,12 +117,9 @@ fn in_parallel<T: Send, R: Send>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::site::Kind;
 
-    fn plan(sample: usize, sample_seed: u64) -> Plan {
+    fn plan() -> Plan {
         Plan {
-            sample,
-            sample_seed,
             cases: (0..4).map(|seed| Case::Seed { simulator: "sim".into(), seed }).collect(),
             tries: 4,
             only: String::new(),
@@ -162,43 +133,24 @@ mod tests {
             let reached = if case == 1 { [].into() } else { [7].into() };
             Ok(Run { case, noticed_by: (case == 0).then(|| "locks".into()), reached, ..Run::default() })
         };
-        let baseline = Baseline::of(&plan(1, 1), &unchanged).expect("runs");
+        let baseline = Baseline::of(&plan(), &unchanged).expect("runs");
         assert_eq!(baseline.failed, ["seed 0"]);
         let fails = |_, run: &Run| {
             assert_eq!(run.case, 2);
             Ok(Run { noticed_by: Some("sales".into()), ..run.clone() })
         };
         assert_eq!(
-            judge(7, &baseline.passed, &plan(1, 1), &fails).expect("runs"),
+            judge(7, &baseline.passed, &plan(), &fails).expect("runs"),
             Verdict::Caught { case: 2, by: "sales".into() }
         );
         let differs = |_, run: &Run| Ok(Run { trace: "x".repeat(run.case - 2), ..run.clone() });
         assert_eq!(
-            judge(7, &baseline.passed, &plan(1, 1), &differs).expect("runs"),
+            judge(7, &baseline.passed, &plan(), &differs).expect("runs"),
             Verdict::Passed { reached: 2, changed: 1 }
         );
         assert_eq!(
-            judge(7, &baseline.passed, &Plan { tries: 1, ..plan(1, 1) }, &differs).expect("runs"),
+            judge(7, &baseline.passed, &Plan { tries: 1, ..plan() }, &differs).expect("runs"),
             Verdict::Passed { reached: 1, changed: 0 }
         );
-    }
-
-    #[test]
-    fn a_sample_has_reached_mutations_and_survives_renumbering() {
-        let drawn = |first: u32, plan: &Plan| {
-            let site = |line: u32| Site {
-                number: first + line,
-                kind: if line < 10 { Kind::True } else { Kind::Drop },
-                file: "raft/src/reads.rs".into(),
-                line: line as usize,
-                text: "sync();".into(),
-            };
-            let sites: Vec<Site> = (0..100).map(site).collect();
-            sample(&sites, &(first..first + 50).collect(), plan).iter().map(|site| site.line).collect::<Vec<_>>()
-        };
-        let lines = drawn(0, &plan(20, 1));
-        assert!(lines.len() == 20 && lines.iter().all(|line| (10..50).contains(line)), "{lines:?}");
-        assert_eq!(drawn(1_000, &plan(30, 1))[..20], lines);
-        assert_ne!(drawn(0, &plan(20, 2)), lines);
     }
 }
