@@ -64,7 +64,7 @@ SUITES := cluster payments browser manuals seeds
 .NOTPARALLEL:
 unexport MAKEFLAGS
 # A shell with the variables of `make env` must get the same builds as any other.
-unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCREMENTAL RUST_TEST_THREADS
+unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCREMENTAL
 
 .PHONY: run build env check test-crate test test-long test-build sim sim-build walk models fmt clippy scripts fuzz soak drill upgrade-test
 .PHONY: dev mutants-safety
@@ -80,10 +80,9 @@ build: setup
 	$(QUICK_ENV) cargo build --locked -p holdfast -p holdfast-features
 
 # Prints the variables for cargo and rust-analyzer, with which they do not compile RocksDB again: eval "$(make env)"
-# `cargo test` runs one test at a time, because those in one process would share its limits on uploads and PDFs.
 env:
 	@$(SETUP) >&2
-	@printf '%s\n' CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)" $(QUICK_ROCKSDB) $(WRAPPED) RUST_TEST_THREADS=1 | \
+	@printf '%s\n' CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)" $(QUICK_ROCKSDB) $(WRAPPED) | \
 		sed 's/^\([^=]*\)=\(.*\)/export \1="\2"/'
 
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
