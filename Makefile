@@ -1,4 +1,5 @@
-# `make run` shows Holdfast at work, `make test` gives the verdict on a commit, and `make test-long` runs the long suites.
+# `make run` shows Holdfast at work, and `make dev` opens a sample shop.
+# `make test` gives the verdict on a commit, and `make test-long` runs the long suites.
 # These build with the profile `dev`; `make package` and `cargo install` build the program for users, with `release`.
 
 # The variable of the home directory may be unset, as in a container, and the path may contain a space.
@@ -75,6 +76,11 @@ unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCRE
 run: INCREMENTAL :=
 run: tools-run build
 	"$(PROGRAM)" demo
+
+# One node with sample shows and sandbox payments, at http://127.0.0.1:3000. It keeps its data in holdfast-data.
+dev: INCREMENTAL :=
+dev: build
+	"$(PROGRAM)" dev --sample-shows
 
 build: setup
 	$(QUICK_ENV) cargo build --locked -p holdfast -p holdfast-features
@@ -200,8 +206,11 @@ mutants-safety: setup
 		xargs $(MUTATE) steps "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/sim" $(OPTIONS)
 
 # Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target directory.
-screens: tools-browser
+# The README's picture is the top of a show's page, reduced to 800 px.
+screens: tools-browser tools-screens
 	$(QUICK_ENV) cargo test --locked --workspace --test cli --test system -- --ignored take_pictures
+	cp docs/screens/show-light.png docs/screens/readme.png
+	mogrify -crop 1280x1365+0+0 +repage -resize x800 -strip docs/screens/readme.png
 
 # Measures the build that people install, and rewrites the tables of docs/results/BENCHMARKS.md. QUICK=1 has fewer rounds and
 # shorter loads. OF=FILE measures another build, and only prints its tables.

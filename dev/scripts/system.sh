@@ -77,6 +77,8 @@ package() {
         suse:pdf-reader) echo poppler-tools ;;
         *:pdf-reader) echo poppler-utils ;;
         fedora:shellcheck | suse:shellcheck) echo ShellCheck ;;
+        fedora:picture-editor | suse:picture-editor) echo ImageMagick ;;
+        *:picture-editor) echo imagemagick ;;
         *:tracer) echo strace ;;
         debian:faketime) echo faketime ;;
         *:faketime) echo libfaketime ;;

@@ -8,6 +8,7 @@
 #             libraries of the example in api/examples/
 #   models    Spin, and a C compiler for the verifiers that it generates
 #   manual    mdBook and Mermaid, for the manual's site
+#   screens   ImageMagick, for the README's picture
 #   bench     PostgreSQL, etcd, Valgrind and strace
 # Each long suite has nats-server, cargo-nextest and the SMTP server, and:
 #   cluster   a server that speaks S3, strace and faketime
@@ -341,6 +342,9 @@ if is_for manuals; then
     [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || needs balancer
     [ "$(uname -m)" != x86_64 ] || command -v qemu-x86_64 >/dev/null || needs emulator
 fi
+if is_for screens; then
+    command -v mogrify >/dev/null || needs picture-editor
+fi
 if is_for manuals bench; then
     has_database || needs database
 fi
@@ -366,7 +370,7 @@ beside() {
 case $purpose in
     run) beside broker ;;
     check) beside test_runner ;;
-    models) ;;
+    models | screens) ;;
     manual) beside site_generator diagrams ;;
     bench) beside etcd_server ;;
     test)
@@ -383,7 +387,7 @@ case $purpose in
         ;;
     *) echo "setup: there are no tools for $purpose" >&2 && exit 2 ;;
 esac
-is_for run check models manual bench || beside broker python_servers test_runner
+is_for run check models manual screens bench || beside broker python_servers test_runner
 for group in $running; do
     wait "$group" || exit 1
 done
