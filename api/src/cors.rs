@@ -1,5 +1,5 @@
 //! CORS (the Fetch standard): lets scripts of other sites read responses. The operator lists their origins. A listed
-//! origin may also use the cookie, so there is no `*`. Browsers keep a third-party cookie only if it is partitioned.
+//! origin may also use the cookie, so the list has no `*`. Browsers keep a third-party cookie only if it is partitioned.
 
 use axum::response::{IntoResponse, Response};
 use http::header::Entry;
@@ -66,4 +66,9 @@ pub fn allow(origin: HeaderValue, headers: &mut HeaderMap) {
     headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
     headers.insert(header::ACCESS_CONTROL_ALLOW_CREDENTIALS, HeaderValue::from_static("true"));
     headers.insert(header::ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static(EXPOSED));
+}
+
+/// Lets every site read a response to a request without cookies.
+pub fn allow_all(headers: &mut HeaderMap) {
+    headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
 }

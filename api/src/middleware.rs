@@ -200,7 +200,7 @@ async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
     let is_of_other_site = origin.is_some() && cors::is_of_other_site(&parts.headers);
 
     let rules = app.routes.of(&parts);
-    let admitted = admit(app, &mut parts, rules).await;
+    let admitted = if rules.is_for_all_sites { Ok(Admitted::default()) } else { admit(app, &mut parts, rules).await };
     let (mut response, budget, renewed) = match admitted {
         Ok(admitted) => {
             let preflight = origin.as_ref().and_then(|_| cors::preflight(&parts));
@@ -222,6 +222,9 @@ async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
         }
     }
     let headers = response.headers_mut();
+    if rules.is_for_all_sites {
+        cors::allow_all(headers);
+    }
     complete(app, headers, request_id, origin);
     if let Some(budget) = budget {
         budget.write(headers);
@@ -280,8 +283,10 @@ async fn run(app: &App, charged: Option<Client>, request: Request, next: Next) -
 fn complete(app: &App, headers: &mut HeaderMap, request_id: HeaderValue, origin: Option<HeaderValue>) {
     headers.insert(REQUEST_ID, request_id);
     secure(app, headers);
-    if !app.shop().cors_origins.is_empty() {
-        headers.append(header::VARY, HeaderValue::from_static("Origin"));
+    if !app.shop().cors_origins.is_empty() && !headers.contains_key(header::ACCESS_CONTROL_ALLOW_ORIGIN) {
+        // Compression would add a second line, and nginx before 1.23 reads only the last one.
+        let vary = if is_public(headers) { "Origin, accept-encoding" } else { "Origin" };
+        headers.append(header::VARY, HeaderValue::from_static(vary));
     }
     if let Some(origin) = origin {
         cors::allow(origin, headers);
@@ -312,6 +317,7 @@ fn secure(app: &App, headers: &mut HeaderMap) {
 }
 
 /// A request that passed all checks.
+#[derive(Default)]
 struct Admitted {
     budget: Option<Budget>,
     /// The client who is charged for the processing time; `None` for services and unlimited addresses.

@@ -48,6 +48,7 @@ fn around(api: Router, app: App) -> Router {
     // Polls are the same for all visitors, so they open no visit.
     let polls = PageRoutes::default()
         .page("/shows/{id}/seats/free", Load::Stream, shop::shows::live::free_seats)
+        .merge(shop::embed::routes())
         .finish(&pages);
     let routes =
         routes.merge(polls.layer(from_fn_with_state(app.clone(), middleware::outermost)).with_state(pages.clone()));
@@ -63,6 +64,7 @@ fn around(api: Router, app: App) -> Router {
     };
     routes
         .merge(assets::routes())
+        .merge(shop::embed::script())
         .merge(wallet::my_tickets::worker())
         .merge(brand::routes())
         .merge(door::gates::files::routes())

@@ -53,11 +53,21 @@ pub struct RouteRules {
     pub takes_credentials: bool,
     /// It can confirm or release a hold. So its handler applies an approved organiser's rate limits, as an `Overdraft`.
     pub ends_holds: bool,
+    /// Scripts of all sites may read its response, which is the same for everybody and mostly cached. The middleware
+    /// neither looks up a session nor counts the request, so the handler must count what it reads.
+    pub is_for_all_sites: bool,
 }
 
 impl RouteRules {
     pub fn new(need: Need, load: Load) -> RouteRules {
-        RouteRules { need, load, is_original: false, takes_credentials: false, ends_holds: false }
+        RouteRules {
+            need,
+            load,
+            is_original: false,
+            takes_credentials: false,
+            ends_holds: false,
+            is_for_all_sites: false,
+        }
     }
 
     pub fn arrival(self) -> Option<Arrival> {

@@ -47,8 +47,7 @@ impl Entry {
                 .production_id
                 .clone()
                 .unwrap_or_else(|| format!("{}\n{}", normalised(&show.name), normalised(&show.venue))),
-            // Cards do not need the long texts.
-            show: Show { description: String::new(), refund_rule: String::new(), ..show },
+            show: show.without_long_texts(),
         }
     }
 }

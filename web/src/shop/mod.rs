@@ -6,6 +6,7 @@ pub mod calendar;
 mod catalogue;
 mod checkout;
 pub mod derived;
+pub mod embed;
 pub mod guest;
 mod home;
 pub mod listing_link;

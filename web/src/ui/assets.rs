@@ -60,7 +60,7 @@ const FONT_NAME: &str = "bricolage-grotesque-700.woff2";
 const FONT: &[u8] = include_bytes!("../../assets/fonts/bricolage-grotesque-700.woff2");
 
 const CSS: &str = "text/css; charset=utf-8";
-const JS: &str = "text/javascript; charset=utf-8";
+pub const JS: &str = "text/javascript; charset=utf-8";
 const SVG: &str = "image/svg+xml";
 
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
@@ -123,7 +123,7 @@ fn file(name: &str) -> Response {
     }
 }
 
-fn answer(content_type: &'static str, caching: &'static str, content: impl Into<Body>) -> Response {
+pub fn answer(content_type: &'static str, caching: &'static str, content: impl Into<Body>) -> Response {
     let headers = [
         (header::CONTENT_TYPE, content_type),
         (header::CACHE_CONTROL, caching),
@@ -135,7 +135,7 @@ fn answer(content_type: &'static str, caching: &'static str, content: impl Into<
 
 /// Joins parts of a script or stylesheet, without comments and indentation. The imports between the parts are for
 /// editors and linters alone.
-fn without_comments(parts: &[&str]) -> String {
+pub fn without_comments(parts: &[&str]) -> String {
     let mut whole = String::new();
     for line in parts.iter().flat_map(|part| part.lines()) {
         let line = without_types(line.trim());

@@ -10,7 +10,7 @@ use tokio::time::Instant;
 
 use crate::client::error::PageError;
 
-/// The minimum lifetime of a value.
+/// The usual minimum lifetime of a value.
 const LIFETIME_MIN: Duration = Duration::from_secs(1);
 /// A value lives this many times as long as it took to read, so reading takes a bounded share of the time.
 const LIFETIME_PER_READ: u32 = 20;
@@ -30,13 +30,25 @@ impl<T> Cached<T> {
     where
         F: Future<Output = Result<T, PageError>>,
     {
+        self.get_for(LIFETIME_MIN, read).await
+    }
+
+    /// Like [`Cached::get`], for a value that lives at least `lifetime_min`.
+    pub async fn get_for<F>(
+        &self,
+        lifetime_min: Duration,
+        read: impl FnOnce(Option<Arc<T>>) -> F,
+    ) -> Result<Arc<T>, PageError>
+    where
+        F: Future<Output = Result<T, PageError>>,
+    {
         let mut latest = self.0.lock().await;
         let started = Instant::now();
         if let Some((_, value)) = latest.as_ref().filter(|(expires, _)| started < *expires) {
             return Ok(value.clone());
         }
         let value = Arc::new(read(latest.as_ref().map(|(_, value)| value.clone())).await?);
-        let lifetime = LIFETIME_MIN.max(started.elapsed() * LIFETIME_PER_READ);
+        let lifetime = lifetime_min.max(started.elapsed() * LIFETIME_PER_READ);
         *latest = Some((Instant::now() + lifetime, value.clone()));
         Ok(value)
     }

@@ -25,6 +25,7 @@ mod sales;
 mod sales_totals;
 mod seller_name;
 pub mod show;
+mod snippets;
 mod stats;
 mod tasks;
 pub mod ticket_form;
@@ -63,6 +64,7 @@ pub fn show_routes() -> PageRoutes {
         .form("/sell/shows/new", "", Load::Exempt, new_show::create)
         .page("/sell/shows/{id}", Load::Exempt, show::overview)
         .page("/sell/shows/{id}/dates", Load::Exempt, production::show)
+        .page("/sell/shows/{id}/embed", Load::Exempt, snippets::show)
         .page("/sell/shows/{id}/stock", Load::Exempt, new_show::stock_step::show)
         .form("/sell/shows/{id}/stock", "", Load::Exempt, new_show::stock_step::save)
         .page("/sell/shows/{id}/edit", Load::Exempt, edit_show::edit)

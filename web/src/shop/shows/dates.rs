@@ -26,22 +26,31 @@ pub async fn coming(
     limit: &str,
     cursor: &str,
 ) -> Result<(Vec<Show>, Option<String>), PageError> {
-    let now = moment::rfc3339(visit.now_ms()).unwrap_or_default();
-    let (list, name) = match show.is_organised() {
-        true => (format!("/api{}/dates", show.path()), ""),
-        false => ("/api/shows".to_string(), show.name.as_str()),
-    };
-    let asked = query(&[("name", name), ("from", now.as_str()), ("limit", limit), ("cursor", cursor)]);
-    let path = format!("{list}{asked}");
+    let path = path(show, visit.now_ms(), limit, cursor);
     // Only its organiser's staff see a draft.
     let response: Arc<ApiResponse> = match show.is_draft() {
         true => visit.api.get(path).uncounted().send().await?.into(),
         false => visit.shared_response(&path).await?,
     };
+    Ok((listed(show, &response)?, response.next_cursor()))
+}
+
+/// Returns the API's path for the next `limit` dates.
+pub fn path(show: &Show, now_ms: u64, limit: &str, cursor: &str) -> String {
+    let now = moment::rfc3339(now_ms).unwrap_or_default();
+    let (list, name) = match show.is_organised() {
+        true => (format!("/api{}/dates", show.path()), ""),
+        false => ("/api/shows".to_string(), show.name.as_str()),
+    };
+    format!("{list}{}", query(&[("name", name), ("from", now.as_str()), ("limit", limit), ("cursor", cursor)]))
+}
+
+/// Returns the dates in the API's response that buyers see.
+pub fn listed(show: &Show, response: &ApiResponse) -> Result<Vec<Show>, PageError> {
     let mut dates: Vec<Show> = response.json()?;
     let is_listed = |date: &Show| !(date.is_deserted() || date.is_draft() || date.is_cancelled());
     dates.retain(|date| date.production_id == show.production_id && is_listed(date));
-    Ok((dates, response.next_cursor()))
+    Ok(dates)
 }
 
 /// Returns the cards of dates. Where the buyer's valid `code` opens a price too, the link carries it.

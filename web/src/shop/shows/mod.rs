@@ -9,7 +9,7 @@ mod drawn_seats;
 mod groups;
 mod heading;
 mod held;
-mod kinds;
+pub mod kinds;
 mod legend;
 pub mod live;
 pub mod map;

@@ -281,6 +281,11 @@ impl Show {
         read_or_stale(api, &format!("/api/shows/{}", encoded(id)), &[]).await?.json()
     }
 
+    /// Returns the show for a cached list, which does not need them.
+    pub fn without_long_texts(self) -> Show {
+        Show { description: String::new(), refund_rule: String::new(), ..self }
+    }
+
     pub fn path(&self) -> String {
         format!("/shows/{}", self.id)
     }

@@ -4,6 +4,7 @@ mod buying;
 mod change_of_mind;
 mod derived;
 mod discounts;
+mod embed;
 pub mod events;
 mod guests;
 mod home;

@@ -154,3 +154,17 @@ async fn a_lock_does_not_wait_for_the_latest_state() {
     let locked = buyer.answer(page, &format!("{path}/best"), &[(&floor, "2")]).await.is(303);
     assert!(locked.location.starts_with("/orders/"), "{}", locked.location);
 }
+
+#[tokio::test(start_paused = true)]
+async fn embedded_rows_need_no_read_index() {
+    let shop = Shop::start().await;
+    shop.lag_for(Duration::from_secs(3_600)).await;
+    shop.show.organiser.clone().put("/api/organisers/me", json!({"name": "Players"})).await.is(200);
+    let visitor = shop.buyer.at_another(&shop.follower_url);
+    let started = tokio::time::Instant::now();
+    for page in ["", "/dates"] {
+        visitor.get(&format!("/embed/en/shows/{}{page}", shop.show.id)).await.is(200).has("$30.00");
+    }
+    // The paused clock would have moved on to the timeout of a read index.
+    assert!(started.elapsed() < Duration::from_millis(Settings::default().read_timeout_ms));
+}

@@ -5,7 +5,7 @@ mod contacts;
 mod crowds;
 mod forms;
 mod lagging;
-mod languages;
+pub mod languages;
 mod old_cluster;
 mod overload;
 mod priority;

@@ -9,6 +9,7 @@ mod checkout;
 mod club_night;
 mod conference;
 mod devices;
+mod embed;
 mod example;
 pub mod gates;
 mod moving_in;

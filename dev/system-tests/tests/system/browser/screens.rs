@@ -15,8 +15,9 @@ use crate::room::set_sale_start;
 use crate::support::browser::{Browser, DARK, DESK, Device};
 
 /// The pictures in the repository.
-const IN_DOCS: [&str; 13] = [
+const IN_DOCS: [&str; 14] = [
     "counter-light",
+    "embed-light",
     "gate-in-phone",
     "gate-used-phone",
     "home-light",
@@ -90,6 +91,24 @@ async fn take_pictures_of_transfers_and_resales() {
         super::transfers::tour(&shop, &holder, &friend, async |browser, name| take(browser, name, shape).await).await;
         holder.close().await;
         friend.close().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes pictures; run by make screens"]
+async fn take_pictures_of_an_organisers_site() {
+    let shop = Storefront::open(1).await;
+    let (play, office) = (shop.sample(PRODUCTIONS[0]).await, shop.visitor(DESK).await);
+    let snippets = super::embed::snippets(&office, &play).await;
+    take(&office, "snippets", "light").await;
+    office.close().await;
+    let site = super::embed::own_site(&shop, &snippets[0]).await;
+    for (shape, device) in [("light", Device { width: 800, height: 400, ..DESK }), ("phone", SCREENS[0])] {
+        let browser = shop.driver.open(&site, device).await;
+        browser.go("/").await;
+        browser.css(".holdfast-price").await;
+        take(&browser, "embed", shape).await;
+        browser.close().await;
     }
 }
 

@@ -1,0 +1,64 @@
+//! The rows that the embedded script shows, with finished texts.
+
+use holdfast_language::t;
+use serde::Serialize;
+
+use crate::shop::shows::kinds::Kind;
+use crate::ui::views::{Card, Category, Closed, Show, in_one_line};
+
+/// A link to the page of a show. All its texts but the title may be empty.
+#[derive(Clone, Serialize)]
+pub struct Row {
+    path: String,
+    title: String,
+    detail: String,
+    /// Its availability, such as `Few left` or `Sold out`.
+    status: String,
+    price: String,
+}
+
+/// Returns whether a show sells tickets now, or will when its sale starts.
+fn has_prices(show: &Show) -> bool {
+    matches!(show.closed, None | Some(Closed::NotStarted))
+}
+
+impl Row {
+    /// Returns the row of a show among other events.
+    pub fn of_show(show: &Show) -> Row {
+        let card = Card::of(show);
+        Row {
+            path: card.path,
+            title: card.name,
+            detail: in_one_line(&[card.starts.local, card.venue]),
+            status: card.tag.map(|tag| tag.words).unwrap_or_default(),
+            price: if has_prices(show) { card.price } else { String::new() },
+        }
+    }
+
+    /// Returns the row of a show among the dates of its production.
+    pub fn of_date(show: &Show) -> Row {
+        Row { title: show.starts().local, detail: show.place(), ..Row::of_show(show) }
+    }
+
+    /// Returns the row of a show, and one for each price on its page. An open show has only its lowest price.
+    pub fn of_show_and_prices(show: &Show) -> Vec<Row> {
+        let head = Row::of_show(show);
+        let categories = show.categories.iter().filter(|category| has_prices(show) && category.capacity.0 > 0);
+        let prices: Vec<Row> = categories.flat_map(|category| Row::of_prices(show, category)).collect();
+        let head = if prices.is_empty() { head } else { Row { price: String::new(), ..head } };
+        [vec![head], prices].concat()
+    }
+
+    fn of_prices(show: &Show, category: &Category) -> Vec<Row> {
+        let status = category.counts.shortage().or(category.counts.is_scarce().then(|| t!("few-left")));
+        let row = |kind: Kind| Row {
+            path: show.path(),
+            // The note of a closed price says why it is closed.
+            status: status.filter(|_| kind.is_open()).unwrap_or_default().into(),
+            title: in_one_line(&[category.name.clone(), kind.name]),
+            detail: kind.note,
+            price: kind.price,
+        };
+        Kind::of(show, category).into_iter().map(row).collect()
+    }
+}
