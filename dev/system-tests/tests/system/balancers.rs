@@ -1,11 +1,13 @@
-//! The shipped configurations of HAProxy and nginx, in front of three nodes that are restarted under load.
+//! The shipped configurations of HAProxy and nginx, in front of nodes: their caches, and restarts under load.
 
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::cluster::Cluster;
+use holdfast_cli::testbed::shows::{STANDING, post};
 use holdfast_cli::testbed::tools;
 use holdfast_measure::ports::free_port;
 use holdfast_measure::process::Guarded;
@@ -15,7 +17,7 @@ use serde_json::{Value, json};
 
 use crate::deployment::deploy;
 use crate::signals::send;
-use crate::support::{TestDir, WAIT, http, plan, program, until};
+use crate::support::{TIMEOUT, TestDir, WAIT, http, plan, program, until};
 
 /// The address from which the tests' CDN connects to a balancer.
 pub const CDN: &str = "127.0.0.2";
@@ -143,4 +145,60 @@ async fn a_rolling_restart_behind_haproxy_fails_no_request() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rolling_restart_behind_nginx_fails_no_request() {
     restart_behind("nginx").await;
+}
+
+/// Checks that public responses are cached, also compressed ones, and that each origin gets its own permission.
+async fn cache_behind(balancer: &str) {
+    const SITES: [&str; 2] = ["https://one.example", "https://two.example"];
+    let dir = TestDir::new();
+    let mut plan = plan(dir.path(), 1);
+    plan.flags.extend(["--cors-origins", &SITES.join(","), "--drain-s", "0"].map(String::from));
+    let cluster = Cluster::start(plan).await.expect("the node starts");
+    let client = holdfast_cli::client::Client::new(&cluster.urls(), TIMEOUT).expect("a client");
+    let organiser = client.account("organiser@test.example", "password", 0).await.expect("an organiser");
+    let show = format!("/shows/{}", STANDING.publish(&client, &organiser).await.expect("a show"));
+    for number in 0..15 {
+        let category = json!({ "name": format!("Terrace {number}"), "price": 20, "capacity": 9 });
+        post(&client, &organiser, &format!("/api{show}/categories"), Some(category)).await.expect("a category");
+    }
+    let room = ApiRequest::put(format!("/api{show}/room"), json!({ "mode": "anonymous" })).by(&organiser);
+    client.send(room).await.expect("a response").expect(200, "a room").expect("a room");
+    let proxy = Proxy::shipped(balancer, &cluster, dir.path()).await;
+
+    let (room, rows) = (format!("/api{show}/room"), format!("/embed/en{show}"));
+    let cases = [
+        (&room, "", "", "gzip"),
+        (&room, "", "", "identity"),
+        (&room, SITES[0], SITES[0], "gzip"),
+        (&room, SITES[1], SITES[1], "gzip"),
+        (&room, "https://other.example", "", "gzip"),
+        (&rows, SITES[0], "*", "identity"),
+        (&rows, "https://other.example", "*", "gzip"),
+    ];
+    let http = http(WAIT);
+    for (path, origin, allowed, encoding) in cases {
+        // Responses with one request id come from a cache.
+        let mut last_id = String::new();
+        until(&format!("{path} is cached for {origin:?} as {encoding}"), async || {
+            let request = http.get(format!("{}{path}", proxy.url)).header("accept-encoding", encoding);
+            let request = if origin.is_empty() { request } else { request.header("origin", origin) };
+            let response = request.send().await.expect("a response").error_for_status().expect("a success");
+            let all = |name| response.headers().get_all(name).iter().map(|it| it.to_str().unwrap()).collect::<String>();
+            assert_eq!(all("access-control-allow-origin"), allowed, "{path} for {origin}");
+            assert!(encoding == "gzip" || all("content-encoding").is_empty(), "{path}");
+            assert_eq!(all("vary").contains("Origin"), *path == room, "later caches need it");
+            std::mem::replace(&mut last_id, all("x-request-id")) == last_id
+        })
+        .await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn haproxy_caches_public_responses_for_each_origin() {
+    cache_behind("haproxy").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nginx_caches_public_responses_for_each_origin() {
+    cache_behind("nginx").await;
 }
