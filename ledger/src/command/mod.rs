@@ -177,6 +177,7 @@ pub enum Command {
     /// Creates up to [`BULK_TICKETS_MAX`](crate::limits::BULK_TICKETS_MAX) tickets, each with its own outcome. Actor: a
     /// seller.
     CreateTickets(Vec<NewTicket>),
+    /// Superseded by `Edit` in version 9.
     /// Changes a ticket. Rejected if `version` is given and the ticket has another one. `None` as `details` leaves them
     /// unchanged. Actor: the ticket's seller.
     EditTicket {
@@ -249,6 +250,7 @@ pub enum Command {
         payment: PaymentId,
         url: Secret,
     },
+    /// Superseded by `RecordAuthorizedCharge` in version 8.
     /// Records that the provider holds the money. Completes the order, or requests a void.
     RecordAuthorized {
         payment: PaymentId,
@@ -268,10 +270,12 @@ pub enum Command {
     RecordVoided {
         payment: PaymentId,
     },
+    /// Superseded by `RefundLines` in version 6.
     /// Requests a refund. Actor: operator-admin or the system.
     RequestRefund {
         order: OrderId,
     },
+    /// Superseded by `RecordMovements` in version 8.
     RecordRefunded {
         payment: PaymentId,
     },
@@ -353,6 +357,7 @@ pub enum Command {
     },
     /// Like `CreateTickets`, with time zones. Actor: a seller.
     ListTickets(Vec<(NewTicket, Timing)>),
+    /// Superseded by `Edit` in version 9.
     /// Changes the given fields. The price changes only while the ticket is free. The other fields may be corrected
     /// while a buyer has it. Rejected if `version` is given and the ticket has another one. Actor: the ticket's seller.
     ReviseTicket {
@@ -368,22 +373,26 @@ pub enum Command {
         ticket: TicketId,
         price: Option<Decimal>,
     },
+    /// Superseded by `RecordMovements` in version 8.
     /// Records that the provider has accepted the refund, but the money has not arrived. Actor: payments or the system,
     /// as for the commands up to `RecordFault`.
     RecordRefundPending {
         payment: PaymentId,
     },
+    /// Superseded by `RecordMovements` in version 8.
     /// Records that the refund did not arrive, even if it was recorded as complete before.
     RecordRefundFailed {
         payment: PaymentId,
         failure: String,
     },
+    /// Superseded by `RecordMovements` in version 8.
     /// Records a refund that was made at the provider, without the ledger. A repeated or older sum changes nothing.
     RecordExternalRefund {
         payment: PaymentId,
         /// The sum of all refunds of the payment so far, in minor units.
         amount_refunded_minor: u64,
     },
+    /// Superseded by `RecordMovements` in version 8.
     RecordDispute {
         payment: PaymentId,
         status: Dispute,
@@ -429,6 +438,7 @@ pub enum Command {
     },
 
     // Since version 3 of the cluster.
+    /// Superseded by `AskTicketRefund` in version 6.
     /// Asks for the money of a complete order. Actor: the order's user.
     AskRefund {
         order: OrderId,
@@ -475,6 +485,7 @@ pub enum Command {
         details: Box<ShowDetails>,
         currency: Currency,
     },
+    /// Superseded by `ChangeShow` in version 7.
     /// Replaces the details of a show. A new name, venue or start moves a published show, and its buyers are told.
     /// Rejected if `version` is given and the show has another one. Replies `Show`, or `ShowJob` after a move. Actor:
     /// the organiser.
@@ -492,6 +503,7 @@ pub enum Command {
         show: ShowId,
         picture: Option<NewPicture>,
     },
+    /// Superseded by `PutPricedCategory` in version 7.
     /// Creates a category, or changes the given one. Replies `Category`. Actor: the organiser.
     PutCategory {
         show: ShowId,
@@ -604,6 +616,7 @@ pub enum Command {
         grant: bool,
         reason: String,
     },
+    /// Superseded by `RecordMovements` in version 8.
     /// Records what became of an attempt of a refund. Actor: payments or the system, as for the next two commands.
     RecordRefundResult {
         payment: PaymentId,
@@ -611,6 +624,7 @@ pub enum Command {
         attempt: u32,
         result: RefundResult,
     },
+    /// Superseded by `RecordMovements` in version 8.
     /// Records a refund that the provider has, and that a restore has lost.
     RecordLostRefund {
         payment: PaymentId,
@@ -619,6 +633,7 @@ pub enum Command {
         /// One for each line of the order, in minor units. `None` for a line that the refund does not concern.
         amounts: Vec<Option<u64>>,
     },
+    /// Superseded by `RecordMovements` in version 8.
     /// Sets the sum of the refunds that were made at the provider. Rejected if the payment has another version.
     RecordOutsideRefunds {
         payment: PaymentId,
@@ -661,6 +676,7 @@ pub enum Command {
     SetSalesSummary {
         daily: bool,
     },
+    /// Superseded by `ChangeShow` in version 7.
     /// Like `ReviseShow`, with the terms of the move. Actor: the organiser.
     MoveShow {
         show: ShowId,
@@ -738,6 +754,7 @@ pub enum Command {
     },
     /// Moves the purchases of the address's guests to the actor's verified account. Replies `Done` or `Unchanged`.
     CollectGuestOrders,
+    /// Superseded by `RecordMovements` in version 8.
     /// Records the refunds of a charge that were made at the provider. Actor: payments or the system, as for the next
     /// command.
     RecordProviderRefunds {
@@ -748,6 +765,7 @@ pub enum Command {
         /// The money that lost disputes about a part of the charge have cost. `None` leaves it as it is.
         disputed_minor: Option<u64>,
     },
+    /// Superseded by `RecordLostMovements` in version 8.
     /// Records the refunds and the dispute of a lost charge. Replies `Done` or `Unchanged`.
     ReportLostCharge {
         intent_id: String,
@@ -1081,6 +1099,7 @@ pub enum Command {
     },
     /// Like `ListTickets`, with tagged fields.
     ListTaggedTickets(Vec<(NewTicket, Timing, TicketFields)>),
+    /// Superseded by `Edit` in version 9.
     /// Like `ReviseTicket`, and replaces the tagged fields.
     ReviseTaggedTicket {
         ticket: TicketId,

@@ -229,10 +229,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             refunds::answer_refund_request::run(entry, caller, *order, *grant, reason)
         }
         Command::RecordRefundResult { payment, refund, attempt, result } => {
-            refunds::record_refund_result::run(entry, caller, *payment, (*refund, *attempt), result)
+            compat::refunds::record_refund_result::run(entry, caller, *payment, (*refund, *attempt), result)
         }
         Command::RecordLostRefund { payment, refund, reason, amounts } => {
-            refunds::record_lost_refund::run(entry, caller, *payment, (*refund, *reason), amounts)
+            compat::refunds::record_lost_refund::run(entry, caller, *payment, (*refund, *reason), amounts)
         }
         Command::RecordOutsideRefunds { payment, version, outside_minor, failure } => {
             compat::refunds::record_outside_refunds::run(

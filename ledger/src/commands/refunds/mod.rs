@@ -3,10 +3,8 @@
 pub(super) mod answer_refund_request;
 pub(crate) mod ask_ticket_refund;
 pub(super) mod record_dispute;
-pub(super) mod record_lost_refund;
 pub(super) mod record_manual_refund;
 pub(super) mod record_movements;
-pub(super) mod record_refund_result;
 pub(super) mod refund_lines;
 pub(super) mod refuse_refund;
 pub(super) mod request_refund;
