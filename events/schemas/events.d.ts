@@ -174,7 +174,7 @@ export interface ExpirationComplete {
 /** A payment was authorised and completed its order. The money is captured next. */
 export interface PaymentCreated {
   amount: number;
-  /** The number of the attempt, from 1. */
+  /** The number of the attempt, from 1. 0: a restore has lost the payment, and its money goes back. */
   attempt: number;
   currency: string;
   /** The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer. */
@@ -365,7 +365,7 @@ export interface OrderReinstated {
 /** A buyer asked to pay. */
 export interface PaymentRequested {
   amount: number;
-  /** The number of the attempt, from 1. */
+  /** The number of the attempt, from 1. 0: a restore has lost the payment, and its money goes back. */
   attempt: number;
   currency: string;
   /** The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer. */
@@ -397,7 +397,7 @@ export interface PaymentRequested {
 /** A payment changed its status. */
 export interface PaymentUpdated {
   amount: number;
-  /** The number of the attempt, from 1. */
+  /** The number of the attempt, from 1. 0: a restore has lost the payment, and its money goes back. */
   attempt: number;
   currency: string;
   /** The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer. */

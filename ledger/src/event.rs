@@ -202,7 +202,7 @@ pub enum EventBody {
         payment: PaymentId,
         order: OrderId,
         user: UserId,
-        /// The number of the attempt, from 1.
+        /// The number of the attempt, from 1. 0: a restore has lost the payment, and its money goes back.
         attempt: u32,
         status: PaymentStatus,
         next: Option<PaymentStep>,

@@ -291,6 +291,8 @@ features! {
     ShopCursors = 11,
     /// An idempotency key covers a body regardless of the order of its fields.
     SortedBodies = 11,
+    /// A lost charge that goes back gets a payment, through which its buyer learns of the refund.
+    LostPayments = 11,
 }
 
 impl Feature {

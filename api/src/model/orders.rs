@@ -178,7 +178,7 @@ pub struct OrderView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub payment_id: Option<PaymentId>,
-    /// `true` if the order has ended, and its last payment may still take money, or has taken some that goes back.
+    /// `true` if the order has ended, and one of its payments may still take money, or has taken some that goes back.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub may_be_charged: bool,

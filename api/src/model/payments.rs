@@ -32,6 +32,7 @@ pub struct PaymentView<'a> {
     pub amount_minor: u64,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
+    /// Counts from 1. 0: a restore has lost the payment, and its money goes back.
     pub attempt: u32,
     pub version: u64,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -34,6 +34,15 @@ pub struct WholeOrder<'a> {
     /// Its last payment.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payment: Option<PaymentView<'a>>,
+    /// Its payments whose money has bought nothing and goes back. `payment` can be one of them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub late_payments: Vec<PaymentView<'a>>,
+    /// `true` if it is not sold, and a bank is still processing a payment for it that a restore has lost. That money
+    /// completes the order if it still can, and goes back otherwise.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub awaits_lost_payment: bool,
     /// The tickets of a complete order that the caller still holds, without signatures.
     pub tickets: Vec<HeldView<'a>>,
     /// The first page of its changes.
@@ -42,6 +51,8 @@ pub struct WholeOrder<'a> {
     pub email: OrderEmail,
     /// The ways in which it can be paid. Give this list to Stripe's form as `allowedPaymentMethodTypes`.
     pub payment_methods: Vec<String>,
+    /// The total in Stripe's units, which are not always the currency's minor units. Give it to Stripe's form as `amount`.
+    pub card_amount: u64,
     /// The questions that it asks its buyer, with their answers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]

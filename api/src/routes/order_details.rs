@@ -66,7 +66,7 @@ pub struct OrderDetails {
     charged_back: BTreeSet<OrderId>,
     /// Live orders that the ledger has placed for a party on a waiting list.
     pub from_waiting_list: BTreeSet<OrderId>,
-    /// Cancelled orders whose last payment is open, or has taken money.
+    /// Cancelled orders with a payment that is open, or has taken money.
     pub may_be_charged: BTreeSet<OrderId>,
     /// The names of the buyers.
     pub names: BTreeMap<OrderId, String>,
@@ -148,9 +148,13 @@ impl OrderDetails {
                 let change = LineChange::of(state, (*id, order), (*ticket, row), shows.required(state, show)?)?;
                 details.changes.extend(change.map(|change| ((*id, *ticket), change)));
             }
-            if let (OrderStatus::Cancelled(_), Some(last)) = (order.status, order.payments.last()) {
+            if matches!(order.status, OrderStatus::Cancelled(_)) {
                 let is_charged = |payment: Payment| payment.next.is_some() || payment.tagged.late_money.is_some();
-                details.may_be_charged.extend(query::payment(state, *last)?.is_some_and(is_charged).then_some(*id));
+                for payment in order.all_payments() {
+                    details
+                        .may_be_charged
+                        .extend(query::payment(state, payment)?.is_some_and(is_charged).then_some(*id));
+                }
             }
             // A refund removes the admissions.
             let paid = if order.status == OrderStatus::Complete { order.lines.as_slice() } else { &[] };
@@ -290,7 +294,8 @@ impl OrderDetails {
     }
 }
 
-/// Returns the cancelled orders that have an unsettled charge whose payment a restore has lost.
+/// Returns the cancelled orders that have an unsettled charge whose payment a restore has lost. Such a charge has no
+/// payment while it is in transit, or if it was found below cluster version 11.
 fn ended_with_lost_charge(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<Vec<OrderId>, StoreError> {
     let cancelled = orders.iter().filter(|(_, order)| matches!(order.status, OrderStatus::Cancelled(_)));
     let mut restored: Vec<_> =

@@ -82,7 +82,7 @@ impl<'a> PaymentView<'a> {
         PaymentView { attempts_left: Some(attempts_left), ..PaymentView::new(id, payment, order) }
     }
 
-    fn new(id: PaymentId, payment: &'a Payment, order: &Order) -> PaymentView<'a> {
+    pub(super) fn new(id: PaymentId, payment: &'a Payment, order: &Order) -> PaymentView<'a> {
         let (status, refunded_minor, refund) = payment.shown();
         let late = payment.tagged.late_money.as_ref().map(|_| ARRIVED_LATE);
         PaymentView {
@@ -102,7 +102,7 @@ impl<'a> PaymentView<'a> {
                 .as_deref()
                 .filter(|_| !is_abandoned(payment))
                 .map(|url| NextAction { url: url.into() }),
-            failure: payment.failure.as_deref().map(for_buyer).or(late).or(price_fault(payment)).map(Cow::from),
+            failure: payment.failure.as_deref().map(for_buyer).or(late).or(payment.price_fault()).map(Cow::from),
             refunded: (refunded_minor > 0).then(|| Price::new(refunded_minor, payment.currency)),
             refund: match payment.next {
                 Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),
@@ -118,15 +118,6 @@ impl<'a> PaymentView<'a> {
 /// Returns whether the payer has given up a payment that the provider may still complete.
 fn is_abandoned(payment: &Payment) -> bool {
     payment.status == PaymentStatus::Requested && payment.tagged.abandoned.is_some()
-}
-
-/// The provider's error codes for an amount that it cannot charge.
-pub const PRICE_FAULTS: [&str; 3] = ["amount_too_small", "amount_too_large", "invalid_charge_amount"];
-
-/// Returns the provider's error code if it cannot charge this amount. Another card would not help, so the buyer is
-/// told.
-fn price_fault(payment: &Payment) -> Option<&str> {
-    payment.fault.as_deref().filter(|fault| PRICE_FAULTS.contains(fault))
 }
 
 /// Returns a decline code as the buyer may see it. Those that suspect the card appear as a general decline, as
@@ -175,7 +166,7 @@ fn decision(payment: &Payment, order: &Order) -> Decision {
         PaymentStatus::Voided => Decision::TooLate(order.status),
         _ if payment.next == Some(PaymentStep::Void) && payment.tagged.abandoned.is_some() => Decision::Open,
         _ if payment.next == Some(PaymentStep::Void) => Decision::TooLate(order.status),
-        PaymentStatus::Requested if payment.action_url.is_some() || price_fault(payment).is_some() => {
+        PaymentStatus::Requested if payment.action_url.is_some() || payment.price_fault().is_some() => {
             Decision::NeedsBuyer
         }
         PaymentStatus::Requested => Decision::Open,

@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
+use holdfast_ledger::card_amounts;
 use holdfast_ledger::entities::{CancelReason, Order, OrderStatus, Payment, PaymentMethod, PaymentStatus, TaxRate};
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::query;
@@ -59,11 +60,14 @@ async fn whole_order(
         order: OrderView::new(id, &order, seen.time, seen.extensions_max).with(&parts.details),
         show: parts.show.as_ref().map(|show| show.view(None)),
         payment: parts.payment.as_ref().map(|(id, it)| PaymentView::for_payer(*id, it, &order, parts.attempts_left)),
+        late_payments: parts.late_payments.iter().map(|(id, it)| PaymentView::new(*id, it, &order)).collect(),
+        awaits_lost_payment: parts.awaits_lost_payment,
         tickets: parts.held.iter().flat_map(|held| held.views(&app, false)).collect(),
         history: parts.history,
         receipts: parts.receipts?,
         email: parts.email,
         payment_methods: parts.methods.iter().map(|method| method.name().into()).collect(),
+        card_amount: card_amounts::to_stripe(order.currency, order.total_minor()).unwrap_or(order.total_minor()),
         answers: parts.answers,
         pending_order_id: parts.pending_order,
         includes_tax: order.terms.iter().any(|terms| terms.tax_rate != TaxRate::ZERO),
@@ -75,6 +79,8 @@ struct Parts {
     details: OrderDetails,
     show: Option<Detailed>,
     payment: Option<(PaymentId, Payment)>,
+    late_payments: Vec<(PaymentId, Payment)>,
+    awaits_lost_payment: bool,
     attempts_left: u32,
     held: Option<HeldOrder>,
     history: Vec<ChangeView>,
@@ -100,6 +106,8 @@ impl Parts {
                 Some(&last) => query::payment(state, last)?.map(|payment| (last, payment)),
                 None => None,
             },
+            late_payments: late_payments(state, order)?,
+            awaits_lost_payment: !order.is_sold() && has_charge_in_transit(state, id)?,
             attempts_left: payments::attempts_left(order, &state.meta().policy),
             held: held.map(|held| HeldOrder::read(state, held)).transpose()?,
             history: query::order_history(state, id, order)?.iter().map(history::view).collect(),
@@ -111,6 +119,20 @@ impl Parts {
     }
 }
 
+fn late_payments(state: &Ledger, order: &Order) -> Result<Vec<(PaymentId, Payment)>, StoreError> {
+    let mut late = Vec::new();
+    for id in order.all_payments() {
+        late.extend(query::payment(state, id)?.filter(|it| it.tagged.late_money.is_some()).map(|it| (id, it)));
+    }
+    Ok(late)
+}
+
+/// Returns whether a bank is processing a payment for the order that a restore has lost.
+fn has_charge_in_transit(state: &Ledger, order: OrderId) -> Result<bool, StoreError> {
+    let is_restored = order.0.lineage() < state.meta().lineage;
+    Ok(is_restored && query::watched_lost_charges(state)?.iter().any(|it| it.order == order && it.is_in_transit()))
+}
+
 /// Returns an expired order that late money may still complete, if its buyer is about to pay for `order`.
 fn pending_order(state: &Ledger, order: &Order) -> Result<Option<OrderId>, StoreError> {
     // Few buyers have let a lock expire since their last purchase, and their own row tells.
@@ -119,9 +141,11 @@ fn pending_order(state: &Ledger, order: &Order) -> Result<Option<OrderId>, Store
         return Ok(None);
     }
     for (id, other) in query::orders_of_user(state, order.user, None, RECENT_ORDERS)?.rows {
-        if let (OrderStatus::Cancelled(CancelReason::Expired), Some(last)) = (other.status, other.payments.last())
-            && query::payment(state, *last)?.is_some_and(|payment| payment.status == PaymentStatus::Requested)
-        {
+        if other.status != OrderStatus::Cancelled(CancelReason::Expired) {
+            continue;
+        }
+        let last = other.payments.last().map_or(Ok(None), |last| query::payment(state, *last))?;
+        if last.is_some_and(|it| it.status == PaymentStatus::Requested) || has_charge_in_transit(state, id)? {
             return Ok(Some(id));
         }
     }

@@ -58,7 +58,7 @@ impl PaymentAndOrder {
     }
 
     fn new(state: &Ledger, payment: Payment, order: Order, provider: Provider) -> Result<PaymentAndOrder, StoreError> {
-        let is_last = payment.attempt as usize == order.payments.len();
+        let is_last = !order.payments.is_empty() && payment.attempt as usize == order.payments.len();
         let refunds = if is_last { query::refunds_of_order(state, payment.order, &order)? } else { Vec::new() };
         let (cluster_version, lineage) = (state.meta().version, state.meta().lineage);
         let account = query::charge_account(state, &payment, &order)?;

@@ -213,7 +213,7 @@ pub struct Payment {
     /// The buyer.
     #[schemars(with = "IdText")]
     pub user_id: UserId,
-    /// The number of the attempt, from 1.
+    /// The number of the attempt, from 1. 0: a restore has lost the payment, and its money goes back.
     pub attempt: u32,
     /// The provider's id of the charge, for every provider. The name comes from the original application.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -98,7 +98,7 @@ pub use organiser::{
     ContactRequest, Membership, OrganiserEmails, Permission, Principal, Profile, ProfileDetails, ProfileFields,
     Sellers, StaffMember, StaffRole, StaffStatus, Workplace,
 };
-pub use payment::{ARRIVED_LATE, Payment, PaymentStatus, PaymentStep};
+pub use payment::{ARRIVED_LATE, PRICE_FAULTS, Payment, PaymentStatus, PaymentStep};
 pub use payment_method::{PaymentMethod, PaymentMethods};
 pub use payout::{
     ACCOUNT_RESTRICTED, AccountTask, CURRENCY_NOT_SETTLED, ConnectedAccount, PayoutAccount, PayoutControl,

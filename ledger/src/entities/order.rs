@@ -160,6 +160,9 @@ tagged_fields! {
         13 => discounts: Vec<Option<LineDiscount>>, since Feature::Discounts.since();
         /// The guest who has placed it, if it got another address and then expired.
         14 => placed_by: UserId, since Feature::LateLimits.since();
+        /// The payments that a restore has lost, and whose money goes back. They are no attempts, so none of them can be
+        /// taken for the one that has paid. Oldest first, at most [`ORDER_PAYMENTS_MAX`].
+        15 => lost_payments: Vec<PaymentId>, since Feature::LostPayments.since();
     }
 }
 
@@ -193,6 +196,15 @@ impl Order {
     /// Returns all payments that were begun for the order, the oldest first.
     pub fn attempts(&self) -> &[PaymentId] {
         self.tagged.failed_payments.as_deref().unwrap_or(&self.payments)
+    }
+
+    pub fn lost_payments(&self) -> &[PaymentId] {
+        self.tagged.lost_payments.as_deref().unwrap_or_default()
+    }
+
+    /// Returns its lost payments, and then its attempts.
+    pub fn all_payments(&self) -> impl Iterator<Item = PaymentId> {
+        self.lost_payments().iter().chain(self.attempts()).copied()
     }
 
     /// Returns the time at which the money of an issued order entered its till.

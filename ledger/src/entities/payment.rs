@@ -11,6 +11,8 @@ use crate::money::Currency;
 
 /// The failure of a payment whose money has arrived when its order could no longer be completed.
 pub const ARRIVED_LATE: &str = "arrived_late";
+/// The provider's error codes for an amount that it cannot charge.
+pub const PRICE_FAULTS: [&str; 3] = ["amount_too_small", "amount_too_large", "invalid_charge_amount"];
 
 /// The status of a payment at the provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,7 +54,8 @@ pub struct Payment {
     pub version: u64,
     pub order: OrderId,
     pub user: UserId,
-    /// The number of the attempt, from 1. Provider idempotency keys are `{order}:{attempt}:{step}`.
+    /// The number of the attempt, from 1, or 0 for a [lost payment](Order::lost_payments). Provider idempotency keys are
+    /// `{order}:{attempt}:{step}`.
     pub attempt: u32,
     pub status: PaymentStatus,
     pub next: Option<PaymentStep>,
@@ -140,6 +143,11 @@ impl Payment {
             Some(LateMoney::Refunded) => (PaymentStatus::Refunded, self.amount_minor, None),
             Some(LateMoney::Kept(reason)) => (self.status, 0, Some(Refund::Failed { reason: reason.clone() })),
         }
+    }
+
+    /// Returns the provider's error code if it cannot charge this amount. Another card would not help.
+    pub fn price_fault(&self) -> Option<&str> {
+        self.fault.as_deref().filter(|fault| PRICE_FAULTS.contains(fault))
     }
 
     pub fn is_captured(&self) -> bool {

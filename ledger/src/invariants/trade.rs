@@ -121,7 +121,7 @@ impl<S: Read> Scan<'_, S> {
         Ok(())
     }
 
-    /// Checks that only the last attempt has money, and only if the order is complete.
+    /// Checks that only the last attempt has money, and only if the order is complete. That of a lost payment goes back.
     fn check_attempts(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
         for (at, payment_id) in order.attempts().iter().enumerate() {
             let payment: Payment = self.state.row_required(Table::Payments, payment_id.as_bytes())?;
@@ -145,6 +145,13 @@ impl<S: Read> Scan<'_, S> {
             };
             let belongs = payment.order == id && payment.attempt as usize == at + 1;
             self.holds(fits && belongs, || format!("order {id} is {:?}, its payment {payment:?}", order.status));
+        }
+        for payment_id in order.lost_payments() {
+            let payment: Payment = self.state.row_required(Table::Payments, payment_id.as_bytes())?;
+            let charge = crate::query::lost_charge(self.state, payment.intent_id.as_deref().unwrap_or_default())?;
+            let is_late = payment.status == PaymentStatus::Voided && payment.tagged.late_money.is_some();
+            let belongs = payment.order == id && payment.attempt == 0 && charge.is_some_and(|it| it.order == id);
+            self.holds(is_late && belongs, || format!("order {id} has the lost payment {payment:?}"));
         }
         let paid_for =
             !matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded | OrderStatus::AwaitingPayment);
@@ -189,7 +196,8 @@ impl<S: Read> Scan<'_, S> {
             )
         });
         let order: Order = self.state.row_required(Table::Orders, payment.order.as_bytes())?;
-        let listed = order.attempts().contains(&id) && order.user == payment.user && order.fence == payment.fence;
+        let listed =
+            order.all_payments().any(|it| it == id) && order.user == payment.user && order.fence == payment.fence;
         let charged = payment.amount_minor == order.total_minor() && payment.currency == order.currency;
         self.holds(listed && charged, || format!("payment {id} is not its order's: {payment:?}, {order:?}"));
         // `refunds.rs` compares the sums of a captured payment.

@@ -127,13 +127,14 @@ pub fn audit<S: Read>(
     })
 }
 
-/// Returns whether one of the oldest troubled payments has more than an open dispute or a held refund.
+/// Returns whether one of the oldest troubled payments has more than an open dispute or a held refund. An amount that
+/// the provider rejects does not count either, because a buyer can cause it, and it ends with their order.
 pub fn has_failed_payment<S: Read>(state: &State<S>) -> Result<bool, StoreError> {
     let list = List { table: Table::PaymentsTroubled, prefix: &[], order: Direction::Ascending };
     let failed = page(state, &list, None, 1, |key| {
         let payment: Payment =
             state.row_required(Table::Payments, PaymentId(id_at_end(list.table, key)?).as_bytes())?;
-        Ok(payment.has_failed_step().then_some(()))
+        Ok((payment.has_failed_step() && payment.price_fault().is_none()).then_some(()))
     })?;
     Ok(!failed.rows.is_empty())
 }

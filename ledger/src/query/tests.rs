@@ -159,6 +159,17 @@ fn operators_list_locks_users_and_stuck_payments() {
 }
 
 #[test]
+fn an_amount_that_the_provider_rejects_is_no_failure_of_the_shop() {
+    let mut market = Market::newest();
+    let (order, buyer) = (market.live, market.buyer.clone());
+    let payment = market.begin(&buyer, order);
+    for (reason, has_failed) in [("amount_too_small", false), ("url_invalid", true)] {
+        market.ask(&Actor::System, Command::RecordFault { payment, reason: reason.into() });
+        assert_eq!(has_failed_payment(&market.state), Ok(has_failed), "{reason}");
+    }
+}
+
+#[test]
 fn failed_captures_of_version_1_are_listed_after_the_raise() {
     let mut market = Market::open();
     let failed = market.asked;

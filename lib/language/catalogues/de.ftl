@@ -527,13 +527,15 @@ payment-declined = Zahlung abgelehnt
 order-ticket-taken-off-sale = Ein Ticket wurde zurückgezogen
 order-released-by-an-operator = Vom Betreiber freigegeben
 cancelled = Abgesagt
-order-price-below-least-card = Der Preis liegt unter dem Mindestbetrag für Kartenzahlungen. Der Verkäufer muss ihn ändern.
+order-price-below-least-card = Die Summe liegt unter dem Mindestbetrag, den dieser Shop abbuchen kann. Mit mehr Tickets oder ohne Rabatt kann die Bestellung gelingen.
 order-price-above-most-card = Der Preis liegt über dem Höchstbetrag für Kartenzahlungen. Der Verkäufer muss ihn ändern.
 order-no-card-can-charged = Dieser Preis lässt sich nicht mit Karte zahlen. Der Verkäufer muss ihn ändern.
 order-card-cannot-used-purchase = Die Karte kann für diesen Kauf nicht verwendet werden.
 order-account-not-enough-money = Das Konto ist nicht ausreichend gedeckt.
 order-the-card-has-expired = Die Karte ist abgelaufen.
 order-security-code-wrong = Die Prüfnummer ist falsch.
+order-postal-code-wrong = Die Postleitzahl ist falsch.
+order-way-to-pay-has-expired = Dieses Zahlungsmittel ist abgelaufen.
 order-bank-could-not-reached = Die Bank war nicht erreichbar. Versuchen Sie es gleich noch einmal.
 order-bank-could-not-process = Die Bank konnte die Zahlung nicht verarbeiten.
 order-card-used-too-often = Die Karte wurde in kurzer Zeit zu oft verwendet.
@@ -623,7 +625,8 @@ order-know-until-sent-again =
        *[other] Wir wissen davon. Bis sie erneut gesendet wird, bleiben Ihre Tickets gültig.
     }
 order-price-cannot-paid-by = Dieser Preis lässt sich nicht mit Karte zahlen
-order-nothing-charged-order-ends = Es wird nichts abgebucht, und die Bestellung endet von selbst.
+order-nothing-charged-cancel-payment = Es wird nichts abgebucht. Brechen Sie diese Zahlung ab, wenn Sie die Tickets freigeben möchten.
+order-cancel-this-payment = Diese Zahlung abbrechen
 order-bank-wants-confirm = Ihre Bank bittet um Bestätigung
 order-confirm-payment-at-bank =
     { $count ->
@@ -638,7 +641,8 @@ order-confirm-in-app-until = Falls die App Ihrer Bank nachfragt, bestätigen Sie
 order-cancelled-at-bank = Sie haben die Zahlung bei Ihrer Bank abgebrochen.
 order-unfinished-at-bank = Die Zahlung wurde bei Ihrer Bank abgebrochen oder nicht abgeschlossen.
 order-debit-returns = Hat Ihre Bank für diesen Versuch etwas abgebucht, kommt das Geld in einigen Tagen zurück.
-order-last-payment-unused = Ihre letzte Zahlung konnte diese Bestellung nicht abschließen.
+order-earlier-payment-unused = Eine frühere Zahlung konnte diese Bestellung nicht abschließen.
+order-earlier-payment-open = Ihre Bank bearbeitet noch eine frühere Zahlung für diese Bestellung. Sie müssen also nicht noch einmal bezahlen. Tun Sie es doch, erhalten Sie eine der beiden Zahlungen zurück.
 order-late-refund-pending = Sie erhalten { $amount } auf dem Weg zurück, auf dem Sie bezahlt haben. Sobald das Geld unterwegs ist, bekommen Sie eine E-Mail.
 order-other-payment-open = Ihre Zahlung für eine frühere Bestellung ist noch offen. Wenn Sie auch hier bezahlen, können beide Bestellungen zustande kommen, und Sie bezahlen beide.
 order-other-payment-link = Frühere Bestellung anzeigen

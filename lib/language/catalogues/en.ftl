@@ -520,13 +520,15 @@ payment-declined = Payment declined
 order-ticket-taken-off-sale = A ticket was taken off sale
 order-released-by-an-operator = Released by an operator
 cancelled = Cancelled
-order-price-below-least-card = The price is below the least that a card can be charged. The seller has to change it.
+order-price-below-least-card = The total is below the least that this shop can charge. An order of more tickets, or one without a discount, may work.
 order-price-above-most-card = The price is above the most that a card can be charged. The seller has to change it.
 order-no-card-can-charged = No card can be charged this price. The seller has to change it.
 order-card-cannot-used-purchase = The card cannot be used for this purchase.
 order-account-not-enough-money = The account has not enough money on it.
 order-the-card-has-expired = The card has expired.
 order-security-code-wrong = The security code is wrong.
+order-postal-code-wrong = The postal code is wrong.
+order-way-to-pay-has-expired = This way to pay has expired.
 order-bank-could-not-reached = The bank could not be reached. Try again in a moment.
 order-bank-could-not-process = The bank could not process the payment.
 order-card-used-too-often = The card was used too often in a short time.
@@ -616,7 +618,8 @@ order-know-until-sent-again =
        *[other] We know of it. Until it is sent again, your tickets stay valid.
     }
 order-price-cannot-paid-by = This price cannot be paid by card
-order-nothing-charged-order-ends = Nothing is charged, and the order ends by itself.
+order-nothing-charged-cancel-payment = Nothing is charged. Cancel this payment if you want to release the tickets.
+order-cancel-this-payment = Cancel this payment
 order-bank-wants-confirm = Your bank wants you to confirm
 order-confirm-payment-at-bank =
     { $count ->
@@ -631,7 +634,8 @@ order-confirm-in-app-until = If your bank's app asks you, confirm the payment th
 order-cancelled-at-bank = You cancelled the payment at your bank.
 order-unfinished-at-bank = The payment was cancelled or not completed at your bank.
 order-debit-returns = If your bank has debited you for this attempt, that money comes back within a few days.
-order-last-payment-unused = Your last payment could not complete this order.
+order-earlier-payment-unused = An earlier payment could not complete this order.
+order-earlier-payment-open = Your bank is still processing an earlier payment for this order, so you need not pay again. If you do, you get one of the two payments back.
 order-late-refund-pending = { $amount } goes back the way that you paid. You get an email when it has been sent.
 order-other-payment-open = Your payment for an earlier order is still open. If you pay here too, both orders may complete, and you pay for both.
 order-other-payment-link = Show the earlier order

@@ -535,13 +535,15 @@ payment-declined = Pago rechazado
 order-ticket-taken-off-sale = Se retiró una entrada de la venta
 order-released-by-an-operator = Liberado por un operador
 cancelled = Cancelado
-order-price-below-least-card = El precio es inferior al mínimo para pagos con tarjeta. El vendedor debe cambiarlo.
+order-price-below-least-card = El total es inferior al mínimo que puede cobrar esta tienda. Un pedido con más entradas o sin descuento puede funcionar.
 order-price-above-most-card = El precio supera el máximo para pagos con tarjeta. El vendedor debe cambiarlo.
 order-no-card-can-charged = Este precio no se puede cobrar con tarjeta. El vendedor debe cambiarlo.
 order-card-cannot-used-purchase = La tarjeta no se puede usar para esta compra.
 order-account-not-enough-money = La cuenta no tiene saldo suficiente.
 order-the-card-has-expired = La tarjeta ha caducado.
 order-security-code-wrong = El código de seguridad es incorrecto.
+order-postal-code-wrong = El código postal es incorrecto.
+order-way-to-pay-has-expired = Este medio de pago ha caducado.
 order-bank-could-not-reached = No se ha podido contactar con el banco. Inténtalo de nuevo en un momento.
 order-bank-could-not-process = El banco no ha podido procesar el pago.
 order-card-used-too-often = La tarjeta se ha usado demasiadas veces en poco tiempo.
@@ -631,7 +633,8 @@ order-know-until-sent-again =
        *[other] Lo sabemos. Hasta que se envíe de nuevo, tus entradas siguen siendo válidas.
     }
 order-price-cannot-paid-by = Este precio no se puede pagar con tarjeta
-order-nothing-charged-order-ends = No se cobra nada y el pedido caduca solo.
+order-nothing-charged-cancel-payment = No se cobra nada. Cancela este pago si quieres liberar las entradas.
+order-cancel-this-payment = Cancelar este pago
 order-bank-wants-confirm = Tu banco pide una confirmación
 order-confirm-payment-at-bank =
     { $count ->
@@ -646,7 +649,8 @@ order-confirm-in-app-until = Si la app de tu banco te lo pide, confirma allí el
 order-cancelled-at-bank = Cancelaste el pago en tu banco.
 order-unfinished-at-bank = El pago se canceló o no se completó en tu banco.
 order-debit-returns = Si tu banco te ha cobrado este intento, el dinero volverá en unos días.
-order-last-payment-unused = Tu último pago no pudo completar este pedido.
+order-earlier-payment-unused = Un pago anterior no pudo completar este pedido.
+order-earlier-payment-open = Tu banco aún está procesando un pago anterior de este pedido, así que no necesitas pagar otra vez. Si lo haces, te devolveremos uno de los dos pagos.
 order-late-refund-pending = Te devolveremos { $amount } por el mismo medio de pago. Recibirás un correo cuando se haya enviado.
 order-other-payment-open = Tu pago de un pedido anterior sigue abierto. Si pagas también aquí, pueden completarse ambos pedidos y pagarás los dos.
 order-other-payment-link = Ver el pedido anterior

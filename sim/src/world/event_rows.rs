@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::entities::{
-    CancelReason, Holding, JobKind, OrderStatus, PaymentStatus, PaymentStep, RefundReason, RefundStatus, ResaleStatus,
-    ShowStatus, TransferStatus, awaits_decision,
+    ARRIVED_LATE, CancelReason, Holding, JobKind, OrderStatus, PaymentStatus, PaymentStep, RefundReason, RefundStatus,
+    ResaleStatus, ShowStatus, TransferStatus, awaits_decision,
 };
 use holdfast_ledger::event::{Event, EventBody, EventType, More};
 
@@ -108,9 +108,12 @@ fn subject(event_type: EventType, body: &EventBody, more: &More) -> Subject {
             order,
             status: status @ (PaymentStatus::Captured | PaymentStatus::Refunded),
             next,
+            failure,
             ..
         } => {
-            let is_refunding = *status == PaymentStatus::Refunded || *next == Some(PaymentStep::Refund);
+            // Late money goes back without the tickets, which another payment may have bought.
+            let has_paid = failure.as_deref() != Some(ARRIVED_LATE);
+            let is_refunding = has_paid && (*status == PaymentStatus::Refunded || *next == Some(PaymentStep::Refund));
             Subject::Payment { order: order.to_string(), is_refunding }
         }
         EventBody::Refund { order, reason, status, lines, .. } => Subject::Refund(Refund {

@@ -3,10 +3,9 @@
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
-use holdfast_api::for_pages::PRICE_FAULTS;
 use holdfast_api::model::payments::OpenPaymentView;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
-use holdfast_ledger::entities::{LOST_IN_RESTORE, NEVER_PAID, WON_AFTER_ALL};
+use holdfast_ledger::entities::{LOST_IN_RESTORE, NEVER_PAID, PRICE_FAULTS, WON_AFTER_ALL};
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
@@ -118,7 +117,7 @@ impl OpenPaymentExt for Payment {
                 what: "No card can be charged this price",
                 amount: self.amount(),
                 reason: fault,
-                advice: "The order ends by itself, and nothing is charged. Only its seller can change the price.",
+                advice: "The order ends by itself, and nothing is charged. Only its seller can change the price or the discount.",
                 remedy: None,
             });
         } else if let Some(fault) = &self.fault {

@@ -45,6 +45,14 @@ pub(super) struct OrderPage {
     chrome: Chrome,
     pub(super) order: Order,
     payment: Option<Payment>,
+    /// The payments whose money has bought nothing, and goes back.
+    late_payments: Vec<Payment>,
+    /// A bank is processing a payment that a restore has lost.
+    awaits_lost_payment: bool,
+    /// If the order has ended and may be charged: whether money may still come, or has only to go back.
+    is_payment_open: bool,
+    /// The total in the units that the provider's card form expects.
+    card_amount: u64,
     /// The ways in which it can be paid, by their names in the API.
     methods: Vec<String>,
     questions: Vec<Field>,
@@ -120,7 +128,7 @@ impl OrderPage {
     /// Returns whether a bank may have debited the buyer, although the last attempt has ended without money.
     fn may_be_debited(&self) -> bool {
         let has_failed = self.has_payment(PaymentStatus::Voided) || self.has_payment(PaymentStatus::Declined);
-        has_failed && !self.has_late_money() && self.may_take_at_once()
+        has_failed && !self.payment.as_ref().is_some_and(Payment::is_late) && self.may_take_at_once()
     }
 
     fn is_cancelling(&self) -> bool {
@@ -186,8 +194,11 @@ impl OrderPage {
         self.order.is_refunded() || (self.has_payment(PaymentStatus::Refunded) && self.order.refunds.is_empty())
     }
 
-    fn has_late_money(&self) -> bool {
-        self.payment.as_ref().is_some_and(Payment::is_late)
+    /// Returns whether an order that cannot be paid any more has taken money, or may still take some. The ledger may not
+    /// have ended it yet.
+    fn may_be_charged(&self) -> bool {
+        let has_money = self.awaits_lost_payment || !self.late_payments.is_empty();
+        self.order.may_be_charged || (self.order.is_open() && has_money)
     }
 
     fn has_payment(&self, status: PaymentStatus) -> bool {
@@ -206,6 +217,10 @@ impl OrderPage {
 
     fn has_failed_refund(&self) -> bool {
         self.refund() == Some(RefundStatus::Failed)
+    }
+
+    fn has_failed_late_refund(&self) -> bool {
+        self.late_payments.iter().any(|payment| payment.refund == Some(RefundStatus::Failed))
     }
 
     /// Returns whether the authorisation was cancelled after the order completed and before the capture.
@@ -235,6 +250,9 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         _ => "",
     };
     let mut order = found(&visit, &id, notice).await?;
+    if asked == "done=cancelled" && order.may_be_charged() {
+        order.notice = "";
+    }
     order.leads_on = asked == TO_BANK;
     order.is_in_the_way = asked == IN_THE_WAY;
     // The URL stays for the next attempt, whose bank has not been asked yet.
@@ -259,11 +277,14 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         order,
         show,
         payment,
+        late_payments,
+        awaits_lost_payment,
         tickets: bought,
         mut history,
         receipts,
         email,
         payment_methods,
+        card_amount,
         answers,
         pending_order_id,
         includes_tax,
@@ -271,10 +292,13 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
     if order.undone_names().is_some() && order.money_refunds().is_empty() {
         history.retain(|change| change.event != EventType::OrderRefunded.name());
     }
+    let is_open =
+        |it: &Payment| !it.is_late() && matches!(it.status, PaymentStatus::Requested | PaymentStatus::Authorized);
+    let is_payment_open = awaits_lost_payment || late_payments.is_empty() || payment.as_ref().is_some_and(is_open);
     let refresh_s = match order.status {
         OrderStatus::Created if order.expires_in_seconds > 0 => Some(order.expires_in_seconds + 1),
         OrderStatus::AwaitingPayment => Some(2),
-        _ if order.may_be_charged && payment.as_ref().is_some_and(|it| !it.is_late()) => Some(OPEN_ATTEMPT_S),
+        _ if order.may_be_charged && is_payment_open => Some(OPEN_ATTEMPT_S),
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
     let (checkout, refund_rule) = Checkout::of(visit, &order, show.map(Into::into));
@@ -294,6 +318,10 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         chrome: Chrome::new(visit, "orders").of_order(&bought),
         order,
         payment,
+        late_payments,
+        awaits_lost_payment,
+        is_payment_open,
+        card_amount,
         bought,
         history,
         receipts: receipts.iter().map(printed).collect(),

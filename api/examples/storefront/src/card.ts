@@ -9,7 +9,7 @@ declare const Stripe: StripeConstructor;
 const TEST_CARDS = { tok_visa: "Pays", tok_chargeDeclined: "Is declined", tok_3ds: "Asks for 3-D Secure" };
 
 /** Puts Stripe's card form into `place`, or else the sandbox's test cards. Returns a function that gets the token. */
-export async function mountCard(place: HTMLElement, { id, total, currency }: Schemas["Order"]): Promise<() => Promise<string>> {
+export async function mountCard(place: HTMLElement, { id, currency }: Schemas["Order"]): Promise<() => Promise<string>> {
   const { stripePublishableKey } = await send(() => api.GET("/api/branding"));
   if (!stripePublishableKey) {
     const cards = h("select", {}, ...Object.entries(TEST_CARDS).map(([value, name]) => h("option", { value }, name)));
@@ -21,12 +21,11 @@ export async function mountCard(place: HTMLElement, { id, total, currency }: Sch
     document.head.append(h("script", { src: STRIPE_SCRIPT, onload, onerror }));
   });
   const stripe = Stripe(stripePublishableKey);
-  const { maximumFractionDigits = 2 } = new Intl.NumberFormat("en", { style: "currency", currency }).resolvedOptions();
-  const { paymentMethods } = await send(() => api.GET("/api/orders/{id}/whole", { params: { path: { id } } }));
+  const { paymentMethods, cardAmount } = await send(() => api.GET("/api/orders/{id}/whole", { params: { path: { id } } }));
   // Stripe rejects a token whose form has other methods than the payment, or a `captureMethod`.
   const elements = stripe.elements({
     mode: "payment",
-    amount: Math.round(total * 10 ** maximumFractionDigits),
+    amount: cardAmount,
     currency: currency.toLowerCase(),
     allowedPaymentMethodTypes: paymentMethods,
   });

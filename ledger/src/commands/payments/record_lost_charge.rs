@@ -5,10 +5,12 @@
 //!   attempt that already has its own charge is then voided.
 //! - Otherwise it is kept as a lost charge. It is refunded if the ledger has its order. If not, an operator decides,
 //!   because the buyer may hold a ticket that the ledger has lost.
+//! - Since version 11, a charge that is refunded also gets a lost payment, so its buyer is notified as of late money.
 //!
 //! A repeated command changes nothing.
 //!
-//! Stories: "a restored ledger is reconciled", "a lost charge overtakes a second attempt".
+//! Stories: "a restored ledger is reconciled", "a lost charge overtakes a second attempt", "a lost payment is no
+//! attempt".
 
 use super::{record_authorized, record_intent};
 use crate::entities::{LostCharge, LostChargeStatus, Order, OrderStatus, Payment, PaymentStatus};
@@ -63,6 +65,7 @@ pub(crate) fn run<S: Write>(
             }
         }
         charge.status = LostChargeStatus::Refunding;
+        entry.add_lost_payment(intent_id, &mut charge)?;
     }
     if Feature::RefundRecords.enabled(entry.state.meta.version) {
         let book = charge.book(&mut || RefundId(entry.mint()));

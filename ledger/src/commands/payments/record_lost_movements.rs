@@ -6,7 +6,9 @@
 //! Since version 10, a refund that is rejected for lack of balance has not failed. Its next attempt is requested at
 //! once, and the service sends it after a backoff.
 //!
-//! Story: "a lost charge has a journal".
+//! Since version 11, a charge that is found with refunds gets a lost payment, as with `RecordLostCharge`.
+//!
+//! Stories: "a lost charge has a journal", "a lost payment is no attempt".
 
 use super::report_lost_charge::reported_charge;
 use crate::command::ChargeReport;
@@ -17,6 +19,7 @@ use crate::id::{OrderId, RefundId};
 use crate::journal::{Bookkeeper, check_report, dispute_status};
 use crate::money::Currency;
 use crate::outcome::{Field, Reply};
+use crate::query;
 use crate::storage::store::Write;
 use crate::validate::check_provider_text;
 use crate::version::Feature;
@@ -62,6 +65,10 @@ pub(crate) fn run<S: Write>(
     }
     check_journal_room(journal)?;
     check_room(&book)?;
+    let is_new = query::lost_charge(entry.state, intent_id)?.is_none_or(|stored| stored.is_in_transit());
+    if is_new && !book.refunds.is_empty() {
+        entry.add_lost_payment(intent_id, &mut charge)?;
+    }
     let is_kept = charge.status == LostChargeStatus::Kept;
     if entry.save_lost_charge(intent_id, charge, book, is_kept)? { Ok(Reply::Done) } else { unchanged() }
 }

@@ -94,7 +94,7 @@ impl<S: Write> Entry<'_, S> {
         self.move_answers(id, &order, order.user, user)?;
         self.move_customers(id, order.user, user)?;
         // The order's event reports the new user. An event of a payment would repeat its last result.
-        for payment_id in order.attempts() {
+        for payment_id in order.all_payments() {
             let payment: Payment = self.state.row_required(Table::Payments, payment_id.as_bytes())?;
             self.state.put(Table::Payments, payment_id.as_bytes(), &Payment { user, ..payment })?;
         }

@@ -4,7 +4,10 @@ use crate::entities::{ARRIVED_LATE, LateMoney, LostCharge, LostChargeStatus, Pay
 use crate::entry::Entry;
 use crate::event::EventType;
 use crate::id::{OrderId, PaymentId};
+use crate::limits::ORDER_PAYMENTS_MAX;
 use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// The failure of a refund of late money that an operator has given up.
 const WITHDRAWN: &str = "withdrawn";
@@ -33,12 +36,38 @@ impl<S: Write> Entry<'_, S> {
         order: OrderId,
         intent_id: &str,
     ) -> Result<Option<(PaymentId, Payment)>, StoreError> {
-        for id in self.order(order)?.map(|order| order.attempts().to_vec()).unwrap_or_default() {
+        let Some(order) = self.order(order)? else { return Ok(None) };
+        for id in order.all_payments() {
             if let Some(payment) = self.payment(id)?.filter(|it| it.intent_id.as_deref() == Some(intent_id)) {
                 return Ok(Some((id, payment)));
             }
         }
         Ok(None)
+    }
+
+    /// Treats a new lost charge that goes back as late money of its order, by a payment that is void from the start. The
+    /// caller then saves the charge. Does nothing unless the ledger has an order of that amount.
+    pub fn add_lost_payment(&mut self, intent_id: &str, charge: &mut LostCharge) -> Result<(), StoreError> {
+        if !self.has(Feature::LostPayments) || self.payment_with_charge(charge.order, intent_id)?.is_some() {
+            return Ok(());
+        }
+        let Some(mut order) = self.order(charge.order)? else { return Ok(()) };
+        let is_its_total = (charge.amount_minor, charge.currency) == (order.total_minor(), order.currency);
+        if !is_its_total || order.lost_payments().len() == ORDER_PAYMENTS_MAX {
+            return Ok(());
+        }
+        charge.tagged.arrived_late = Some(());
+        let id = PaymentId(self.mint());
+        self.update_order(charge.order, &mut order, EventType::OrderUpdated, |order| {
+            order.tagged.lost_payments.get_or_insert_default().push(id);
+        })?;
+        let requested = Payment::requested(charge.order, &order, self.now_ms());
+        self.create_payment(id, Payment { attempt: 0, intent_id: Some(intent_id.to_string()), ..requested })?;
+        let mut payment = self.state.row_required(Table::Payments, id.as_bytes())?;
+        self.update_payment(id, &mut payment, EventType::PaymentUpdated, |payment| {
+            (payment.status, payment.next) = (PaymentStatus::Voided, None);
+            payment.tagged.late_money = Some(LateMoney::Refunding);
+        })
     }
 
     /// Shows the result of a lost charge's refund in its payment, if it is late money. The order does not change.

@@ -6,7 +6,7 @@
 //! | `payments: movements p1 "re_1 500 done" cancelled=s1` | a lost refund of one ticket, which names its cancelled show |
 //! | `payments: movements p1 "re_1 500 done" lost=t2` | an operator's lost refund of that ticket |
 //! | `payments: movements p1 rejected=f1 [attempt=N] [failure=…]` | the provider rejects a request, by default for lack of balance |
-//! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000] [rejected=CODE] [attempt=N]` | the same for a lost charge |
+//! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000] [order=o1] [rejected=CODE] [attempt=N]` | the same for a lost charge |
 //! | `payments: in_transit pi_1 [o1]` | a bank is processing a lost charge of 20.00; without the order, it has decided |
 //! | `refunds_held` | prints the sums that wait for the balance |
 //! | `settle_overpayment o1` | an operator's decision |
@@ -56,7 +56,9 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         }
         "lost_movements" => {
             let intent_id: String = arguments.next_pos().ok_or("which?")?.into();
-            let found = number(arguments, "found")?.map(|minor| (OrderId::default(), minor, Currency::USD));
+            let order = arguments.take_key("order").map(|name| story.names.id(name)).transpose()?;
+            let order = order.map(OrderId).unwrap_or_default();
+            let found = number(arguments, "found")?.map(|minor| (order, minor, Currency::USD));
             let attempt = number(arguments, "attempt")?.unwrap_or(0) as u32;
             let claim = query::lost_charge(story.state(), &intent_id)?.and_then(|charge| charge.requested_refund());
             let rejected = claim.zip(arguments.take_key("rejected"));

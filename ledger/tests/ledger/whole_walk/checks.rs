@@ -75,8 +75,8 @@ impl History {
         check_capacities(world)
     }
 
-    /// Checks that an order keeps its total, that only an expired one comes back, and that a buyer's new lock is within
-    /// the show's limit.
+    /// Checks that an order keeps its total, and a sold one its payments. Only an expired one comes back, and a buyer's
+    /// new lock is within the show's limit.
     fn check_orders(&mut self, world: &World, tally: &mut Tally) -> Checked {
         let mut locking = BTreeSet::new();
         for (key, order) in world.rows::<Order>(Table::Orders) {
@@ -93,6 +93,10 @@ impl History {
                 ensure!(
                     order.tagged.discounts == before.tagged.discounts,
                     "an order has lost its discounts: {order:?}"
+                );
+                ensure!(
+                    !before.is_sold() || order.payments == before.payments,
+                    "a sold order has got another payment: {order:?}"
                 );
                 let has_ended = matches!(before.status, OrderStatus::Cancelled(_)) && before.status != EXPIRED;
                 ensure!(!has_ended || order.status == before.status, "a cancelled order has come back: {order:?}");
@@ -192,7 +196,10 @@ fn is_buyers_own(order: &Order) -> bool {
 fn cases(before: &Order, order: &Order) -> impl Iterator<Item = &'static str> {
     let is_confirmed = order.issued.is_some() && before.issued.is_none();
     let is_discounted = order.tagged.discounts.is_some();
+    let gets_lost_payment = order.lost_payments().len() > before.lost_payments().len();
     let cases = [
+        (gets_lost_payment && before.is_sold(), "a sold order gets a lost payment"),
+        (gets_lost_payment && !before.is_sold(), "an unsold order gets a lost payment"),
         (is_confirmed && !order.is_hold(), "a buyer's order is confirmed"),
         (is_confirmed && !order.attempts().is_empty(), "a declined order is confirmed"),
         (is_confirmed && before.status == EXPIRED, "an expired order is confirmed"),

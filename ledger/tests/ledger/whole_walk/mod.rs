@@ -60,9 +60,11 @@ const EXPECTED: &[&str] = &[
     "a discounted order is refunded",
     "a discounted order is sold late",
     "a hold is replaced",
+    "a sold order gets a lost payment",
     "an expired hold is released",
     "an expired order is confirmed",
     "an import is undone",
+    "an unsold order gets a lost payment",
     "standing tickets are replaced",
 ];
 

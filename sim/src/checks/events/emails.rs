@@ -121,6 +121,12 @@ impl<'a> Context<'a> {
             ("expired", _) if self.evidence.events.rows.iter().any(is_paid_later) => true,
             // A guest who has not paid may have no address. A waiting room creates guests too.
             ("expired", _) => !self.evidence.events.addresses.contains_key(&row.user),
+            // A restore may have lost a guest's address with their payment.
+            ("refunded", Subject::Payment { order, .. }) => {
+                self.has_lost_charge(order)
+                    && !self.evidence.ended_lineages.is_empty()
+                    && !self.evidence.events.addresses.contains_key(&row.user)
+            }
             // The notice of the cancellation, or of a later move, has to stay the newest email.
             ("confirmed", Subject::Order { tickets, .. }) => tickets.iter().all(is_cancelled),
             ("show-moved", Subject::Notice { show }) => {

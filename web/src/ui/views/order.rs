@@ -4,9 +4,8 @@ use holdfast_api::model::orders::{LineView, OrderView, SeenTicket};
 use holdfast_api::model::payments::PaymentView;
 use holdfast_api::model::refunds::RefundRequestView;
 use holdfast_events::wire::refunds::IssueMethod;
-use holdfast_events::wire::types::{CancelReason, OrderStatus};
+use holdfast_events::wire::types::{CancelReason, OrderStatus, RefundStatus};
 use holdfast_language::t;
-use holdfast_ledger::card_amounts;
 
 use super::{Seat, SeatExt, in_one_line, order_number, seats_label};
 use crate::ui::money::{self, Amount, AmountExt};
@@ -103,8 +102,6 @@ pub trait OrderExt {
     fn request_label(&self) -> Option<&'static str>;
     /// Returns the part of the total that was not refunded.
     fn left(&self) -> String;
-    /// Returns the total in the units that the provider's card form expects.
-    fn card_amount(&self) -> u64;
     fn currency_lower(&self) -> String;
     fn line_price(&self, line: &Line) -> String;
     /// `Hamlet · 2 tickets`, or the title of the only ticket.
@@ -183,12 +180,6 @@ impl OrderExt for Order {
             minor(&self.total).saturating_sub(self.refunded.as_ref().map_or(0, minor)),
             self.currency.code(),
         )
-    }
-
-    fn card_amount(&self) -> u64 {
-        let minor = self.total.minor(self.currency).unwrap_or_default();
-        let units = card_amounts::to_stripe(self.currency, minor);
-        units.unwrap_or(minor)
     }
 
     fn currency_lower(&self) -> String {
@@ -345,6 +336,8 @@ pub trait PaymentExt {
     fn reason(&self) -> &'static str;
     /// Returns whether its money came when the order could no longer be completed.
     fn is_late(&self) -> bool;
+    /// Returns the state of the refund of such money, as text for the buyer.
+    fn late_refund(&self) -> String;
 }
 
 impl PaymentExt for Payment {
@@ -354,6 +347,17 @@ impl PaymentExt for Payment {
 
     fn is_late(&self) -> bool {
         self.failure.as_deref() == Some("arrived_late")
+    }
+
+    fn late_refund(&self) -> String {
+        let amount = self.amount.shown(self.currency.code());
+        match self.refund {
+            Some(RefundStatus::Failed) => {
+                format!("{} {}", t!("email-tried-give-money-back"), t!("email-late-refund-contact"))
+            }
+            Some(RefundStatus::Pending) => t!("order-late-refund-pending", amount),
+            _ => t!("order-went-back-card-paid", amount),
+        }
     }
 }
 
@@ -367,12 +371,14 @@ pub fn decline_message(code: &str) -> &'static str {
         "card_not_supported" | "currency_not_supported" => t!("order-card-cannot-used-purchase"),
         "insufficient_funds" => t!("order-account-not-enough-money"),
         "expired_card" => t!("order-the-card-has-expired"),
+        "expired_payment_method" => t!("order-way-to-pay-has-expired"),
+        "incorrect_postal_code" | "incorrect_zip" => t!("order-postal-code-wrong"),
         "incorrect_cvc" | "invalid_cvc" => t!("order-security-code-wrong"),
         "issuer_not_available" | "try_again_later" => t!("order-bank-could-not-reached"),
         "processing_error" => t!("order-bank-could-not-process"),
         "card_velocity_exceeded" => t!("order-card-used-too-often"),
         "authentication_required" => t!("order-bank-wants-ask-which"),
-        "authentication_failed" | "payment_intent_authentication_failure" => {
+        "authentication_failed" | "authentication_failure" | "payment_intent_authentication_failure" => {
             t!("order-were-not-confirmed-as")
         }
         "payment_method_customer_decline" => t!("order-cancelled-at-bank"),
@@ -462,6 +468,19 @@ mod tests {
         assert!(decline_message("authentication_required").ends_with("Try another card."));
         assert!(decline_message("authentication_failed").contains("not confirmed"));
         assert_eq!(decline_message("of_tomorrow"), "The bank gave no reason.");
+    }
+
+    /// <https://docs.stripe.com/changelog/dahlia/2026-08-26/adds-payment-method-error-codes>
+    #[test]
+    fn codes_for_all_methods_have_a_reason() {
+        for (code, words) in [
+            ("authentication_failure", "not confirmed"),
+            ("expired_payment_method", "has expired"),
+            ("incorrect_postal_code", "postal code"),
+            ("incorrect_zip", "postal code"),
+        ] {
+            assert!(decline_message(code).contains(words), "{code}");
+        }
     }
 
     #[test]

@@ -6,8 +6,8 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
 use holdfast_ledger::entities::ShopSetting;
 use holdfast_testkit::client::{Client, PASSWORD, new_email};
-use holdfast_testkit::clock;
 use holdfast_testkit::world::{World, with_flags};
+use holdfast_testkit::{clock, read_until};
 use serde_json::json;
 
 use crate::browser::{Browser, a_ticket, filled};
@@ -202,7 +202,10 @@ async fn a_price_that_no_card_can_pay_is_told_at_once() {
     let (response, ()) = join(browser.submit(&order, &pay, &card), refuse).await;
     response.is(303);
     let told = browser.get(&order).await.is(200).has("This price cannot be paid by card");
-    told.has("below the least that a card can be charged").has_not("Waiting for your bank");
+    told.has("below the least that this shop can charge").has_not("Waiting for your bank");
+    browser.submit(&order, &format!("{order}/another-way"), &[]).await.is(303);
+    read_until("it can be released", async || browser.get(&order).await.html, |page| page.contains("id=\"cancel\""))
+        .await;
 }
 
 #[tokio::test(start_paused = true)]

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::ShopSetting;
-use holdfast_ledger::entities::{Fence, PaymentMethod, Policy};
-use holdfast_ledger::id::PaymentId;
+use holdfast_ledger::entities::{Fence, LostChargeStatus, PaymentMethod, Policy};
+use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::Versions;
 use holdfast_services::payments::provider::PaymentProvider;
 use holdfast_services::payments::sandbox::Sandbox;
@@ -122,11 +123,42 @@ async fn a_payment_that_a_restore_has_lost_is_not_called_nothing() {
     world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     world.as_system(Command::ReleaseLock { order }).await;
     checkout.page("").await.has("Nothing was charged");
-    let found = Some((order, 2_000, "USD".parse().unwrap()));
-    world
-        .as_system(Command::RecordChargeInTransit { intent_id: "pi_1".into(), found, tagged: Default::default() })
-        .await;
+    world.as_system(in_transit(order)).await;
     checkout.page("").await.has("Your payment is still open").has_not("Nothing was charged");
+    world.as_system(lost_charge(order)).await;
+    checkout.page("").await.has("Your payment came too late").has("$20.00 goes back");
+    world.as_system(Command::SettleLostCharge { intent_id: "pi_1".into(), status: LostChargeStatus::Refunded }).await;
+    checkout.page("").await.has("$20.00 went back").has_not("Nothing was charged");
+}
+
+fn in_transit(order: OrderId) -> Command {
+    let found = Some((order, 2_000, Currency::USD));
+    Command::RecordChargeInTransit { intent_id: "pi_1".into(), found, tagged: Default::default() }
+}
+
+fn lost_charge(order: OrderId) -> Command {
+    Command::RecordLostCharge { intent_id: "pi_1".into(), order, amount_minor: 2_000, currency: Currency::USD }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_buyer_whose_payment_a_restore_has_lost_is_warned_before_they_pay_again() {
+    let world = World::new(Policy::default()).await;
+    let checkout = Checkout::at(&world.url, "20", "USD").await;
+    let order = checkout.order.trim_start_matches("/orders/").parse().unwrap();
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    checkout.page("").await.has_not("need not pay again");
+    world.as_system(in_transit(order)).await;
+    checkout.page("").await.has("need not pay again").has("id=\"pay\"");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sold_order_names_the_refund_of_a_payment_that_a_restore_has_lost() {
+    let world = World::new(Policy::default()).await;
+    let checkout = Checkout::at(&world.url, "20", "USD").await;
+    checkout.pay("tok_visa").await.is(303);
+    checkout.payment("captured").await;
+    world.as_system(lost_charge(checkout.order.trim_start_matches("/orders/").parse().unwrap())).await;
+    checkout.page("").await.has("An earlier payment could not complete this order").has_not("id=\"refund\"");
 }
 
 #[tokio::test(start_paused = true)]
