@@ -223,6 +223,8 @@ pub struct MoneyBack {
     pub refunds: Vec<ProviderRefund>,
     /// Each with the provider's id.
     pub disputes: Vec<(String, Dispute)>,
+    /// The key may not read the charge's disputes, so they count as one that is open.
+    pub are_disputes_hidden: bool,
 }
 
 impl MoneyBack {
@@ -249,6 +251,7 @@ impl MoneyBack {
                 dispute: Some(DisputeStatus::Lost),
                 refunds: Vec::new(),
                 disputes: Vec::new(),
+                are_disputes_hidden: false,
             };
         }
         let is_open = disputes.iter().any(|dispute| dispute.status == DisputeStatus::Opened);
@@ -261,6 +264,7 @@ impl MoneyBack {
             dispute,
             refunds: Vec::new(),
             disputes: Vec::new(),
+            are_disputes_hidden: false,
         }
     }
 

@@ -110,6 +110,8 @@ pub enum ReconcileError {
     Ledger(#[from] RequestError),
     #[error("the provider's charges cannot be read: {0}")]
     Provider(#[from] ProviderError),
+    #[error("the charge {0} is disputed, and the key may not read Disputes: give it that permission at Stripe")]
+    DisputesHidden(String),
     #[error("more than {ROWS_MAX} rows")]
     TooMany,
     #[error("movements can be recorded from cluster version 8 on")]
@@ -150,6 +152,9 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
     let mut money_back = BTreeMap::new();
     for intent in own.iter_mut().filter(|intent| intent.disputed || with_journal.contains(&intent.id)) {
         let back = provider.money_back(intent).await?;
+        if back.are_disputes_hidden {
+            return Err(ReconcileError::DisputesHidden(intent.id.clone()));
+        }
         if intent.disputed && intent.standing == ChargeStatus::Captured {
             // A lost dispute about a part of the price is a refund in the ledger.
             intent.refunded_minor = back.refunded_minor;
@@ -226,17 +231,22 @@ struct Charges<'a> {
     money_back: BTreeMap<String, MoneyBack>,
 }
 
-/// Adds the balances of lost charges. Those that are settled are compared like payments.
+/// Adds the balances of lost charges. Those that are settled are compared like payments, and so is late money whose
+/// refund has failed.
 fn add_lost(report: &mut Report, lost: &[LostChargeView], charges: &Charges) {
-    let is_settled = |row: &LostChargeView| matches!(row.status, StatusName::Kept | StatusName::Refunded);
+    let is_compared = |row: &LostChargeView| match row.status {
+        StatusName::Kept | StatusName::Refunded => true,
+        StatusName::Open => row.arrived_late,
+        StatusName::Refunding => false,
+    };
     let explained: BTreeSet<_> =
-        lost.iter().filter(|row| is_settled(row) || row.is_under_way()).map(|row| &row.intent_id).collect();
+        lost.iter().filter(|row| is_compared(row) || row.is_under_way()).map(|row| &row.intent_id).collect();
     report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !explained.contains(id)));
     report.under_way += lost.iter().filter(|row| row.is_under_way()).count();
     report.money.refunds_held += lost.iter().map(LostChargeView::refunds_held).sum::<usize>();
     for (row, balance) in lost.iter().filter_map(|row| Some((row, row.balance?))) {
         report.money.add(row.order_id, &row.intent_id, row.currency.code(), balance);
-        if let Some(intent) = charges.by_id.get(row.intent_id.as_str()).filter(|_| is_settled(row)) {
+        if let Some(intent) = charges.by_id.get(row.intent_id.as_str()).filter(|_| is_compared(row)) {
             let back = charges.money_back.get(&intent.id);
             report.differences.extend(balances::differences(balance, row.journal.as_ref(), intent, back));
         }

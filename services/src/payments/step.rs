@@ -285,6 +285,7 @@ impl Work<'_> {
     async fn settle_capture(&self, standing: ChargeStatus, code: String) -> Result<PaymentRow, StepError> {
         match standing {
             ChargeStatus::Captured | ChargeStatus::Refunded => self.record(StepReport::Captured {}).await,
+            ChargeStatus::Processing => Err(StepError::Waits),
             ChargeStatus::Held if !self.row.takes_reports() => {
                 Err(StepError::Fault(format!("a capture is rejected while the money is held: {code}")))
             }

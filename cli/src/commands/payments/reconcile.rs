@@ -57,6 +57,8 @@ pub async fn run(args: ReconcileArgs) -> Result<(), Failure> {
 
 fn exit_code(error: &ReconcileError) -> Exit {
     match error {
+        // Like a difference, it must not keep a restored shop closed against its operator's will.
+        ReconcileError::DisputesHidden(_) => Exit::Failed,
         ReconcileError::Ledger(RequestError::Refused { .. })
         | ReconcileError::TooMany
         | ReconcileError::VersionTooLow => Exit::Refused,

@@ -33,7 +33,8 @@ pub fn trust(state: &mut State, shop: &Shop) {
     state.checked = digests(shop).map(|(name, digest)| (name.to_string(), digest)).into();
 }
 
-/// Checks the settings that have not passed before. With `is_urgent`, an outage of the mail server is only reported.
+/// Checks the settings that have not passed before. With `is_urgent`, an outage of the mail server and a missing
+/// permission at Stripe are only reported.
 pub async fn changed(run: &mut Run, shop: &Shop, is_urgent: bool) -> Result<(), Failure> {
     for (name, digest) in digests(shop) {
         if run.state.checked.get(name) == Some(&digest) {
@@ -41,7 +42,7 @@ pub async fn changed(run: &mut Run, shop: &Shop, is_urgent: bool) -> Result<(), 
         }
         say!("Checking {name}");
         let checked = match name {
-            STRIPE => stripe(shop).await,
+            STRIPE => stripe(shop, is_urgent).await,
             MAIL => mail(shop).await,
             _ => writable_store(shop).await,
         };
@@ -54,12 +55,29 @@ pub async fn changed(run: &mut Run, shop: &Shop, is_urgent: bool) -> Result<(), 
     run.save()
 }
 
-async fn stripe(shop: &Shop) -> Result<(), Failure> {
+async fn stripe(shop: &Shop, is_urgent: bool) -> Result<(), Failure> {
     let unreachable = |why: &dyn std::fmt::Display| {
         Failure::unreachable(format!("Stripe cannot be asked: {why}. Allow connections to port 443, or try later"))
     };
-    match timeout(TIMEOUT, shop.stripe()?.check()).await {
-        Ok(Ok(())) => Ok(()),
+    let stripe = shop.stripe()?;
+    let missing = async {
+        stripe.check().await?;
+        stripe.missing_permissions().await
+    };
+    match timeout(TIMEOUT, missing).await {
+        Ok(Ok(missing)) if missing.is_empty() => Ok(()),
+        Ok(Ok(missing)) => {
+            let why = format!(
+                "stripe.secret-key: the key may not read {}. Edit its permissions under Developers, API keys in \
+                 Stripe's dashboard",
+                missing.join(", ")
+            );
+            if !is_urgent {
+                return Err(Failure::usage(why));
+            }
+            say!("  {why}");
+            Ok(())
+        }
         Ok(Err(ProviderError::Fault(why))) => Err(Failure::usage(format!(
             "stripe.secret-key: {why}. Copy the key from Developers, API keys in Stripe's dashboard"
         ))),

@@ -39,6 +39,8 @@ class Api:
         self.lock = threading.Lock()
         self.keys: dict[str, Thing] = {}
         self.faults: list[Params] = []
+        # The endpoints for which the key has no permission.
+        self.denied: list[str] = []
         # An outage begins after a request to this endpoint, and then rejects all requests.
         self.outage_after: str | None = None
         self.is_down = False
@@ -72,6 +74,10 @@ class Api:
                     401, "invalid_request_error", None, "No valid API key provided."
                 )
             is_live = secret[3:8] == "live_"
+            # https://docs.stripe.com/keys/restricted-api-keys
+            if endpoint in self.denied:
+                message = "The provided key does not have the required permissions."
+                raise Refused(403, "invalid_request_error", None, message)
             if self.is_down:
                 raise Refused(503, "api_error", None, "Stripe is unavailable.")
             if endpoint == self.outage_after:
@@ -369,6 +375,12 @@ class Api:
                     self.connect.reverse(params["transfer"], int(params["amount"]))
                 case "transfers":
                     return self.connect.transfers
+                case "deny":
+                    self.denied = params["endpoints"].split(",")
+                case "slow-captures":
+                    account.has_slow_captures = True
+                case "exchange-rate":
+                    account.exchange_rate = float(params["rate"])
                 case "hide-challenges":
                     account.hides_challenges = True
                 case "thin":

@@ -110,6 +110,10 @@ class Account:
         self.balance: int | None = None
         self.transactions: dict[str, Thing] = {}
         self.sends_thin_events = False
+        # Whether the captures of other methods than cards wait for /bank/{intent}/yes.
+        self.has_slow_captures = False
+        # The worth of a charge's unit in the account's own currency, euros. None: no charge is converted.
+        self.exchange_rate: float | None = None
         # No challenge has a URL, whatever the request says.
         self.hides_challenges = False
         # https://docs.stripe.com/api/accounts/object#account_object-charges_enabled
@@ -143,6 +147,11 @@ class Account:
         refusal = stripe_money.refusal(amount, currency)
         if refusal:
             raise invalid(*refusal)
+        # The minimum is that of the account's currency: https://github.com/stripe/stripe-python/issues/643
+        rate = self.exchange_rate
+        if rate and int(amount) * rate < stripe_money.MINIMUM["eur"]:
+            message = "Amount must convert to at least 50 cents."
+            raise invalid("amount_too_small", message, "amount")
         card = params.get("payment_method") or params.get(
             "payment_method_data[card][token]"
         )
@@ -312,7 +321,7 @@ class Account:
         if not stripe_methods.holds(
             self.asked[intent["id"]], self.methods[intent["id"]]
         ):
-            self.capture(intent["id"], {}, False)
+            self.take(intent)
 
     def fail(self, intent: Thing, error: Thing) -> None:
         intent.update(
@@ -327,12 +336,20 @@ class Account:
         intent = self.intent(intent_id)
         if intent["status"] != "requires_capture":
             raise unexpected(intent, "captured")
+        # Only cards always skip `processing`: https://docs.stripe.com/payments/paymentintents/lifecycle
+        if self.has_slow_captures and self.methods[intent["id"]] != "card":
+            intent["status"] = "processing"
+            self.tell("payment_intent.processing", intent)
+        else:
+            self.take(intent)
+        return dict(intent)
+
+    def take(self, intent: Thing) -> None:
         self.charges[intent["latest_charge"]]["captured"] = True
         intent["status"] = "succeeded"
         self.tell("payment_intent.succeeded", intent)
         if (intent["payment_method"] or "").endswith("_createDispute"):
             self.dispute(intent["id"])
-        return dict(intent)
 
     def cancel(self, intent_id: str | None, _params: Params, _live: bool) -> Thing:
         intent = self.intent(intent_id)
@@ -490,7 +507,9 @@ class Account:
                 return None
             redirect = (intent["next_action"] or {}).get("redirect_to_url") or {}
             back: str | None = redirect.get("return_url")
-            if says == "yes":
+            if says == "yes" and intent["latest_charge"]:
+                self.take(intent)
+            elif says == "yes":
                 self.authorise(intent)
             elif says == "slow":
                 intent.update(status="processing", next_action=None)

@@ -8,6 +8,7 @@ use holdfast_language::Locale;
 use serde::Deserialize;
 
 use super::prelude::*;
+use super::refunds::has_chargeback;
 use crate::notifications::orders::Sending;
 
 const PAYOUT: Template = Template::unlimited("payout");
@@ -62,16 +63,15 @@ async fn delivery(
 ) -> Result<Option<EmailContent>, HandlerError> {
     let Some(order) = mailer.order(order).await? else { return Ok(None) };
     let locale = if reader == order.buyer { mailer.locale(&order.language).await? } else { Locale::english() };
+    let is_lost = kind == NewsKind::DeliveryDisputeClosed && has_chargeback(mailer, order.id).await?;
     Ok(locale.with(|| match kind {
-        NewsKind::DeliveryDisputed | NewsKind::DeliveryDisputeClosed => dispute(about, reader, kind, &order),
+        NewsKind::DeliveryDisputed | NewsKind::DeliveryDisputeClosed => dispute(about, reader, kind, &order, is_lost),
         _ => delivery_of(about, reader, kind, &order),
     }))
 }
 
 /// Returns the email to a seller about the start or the end of a dispute.
-fn dispute(about: About<'_>, seller: UserId, kind: NewsKind, order: &Order) -> Option<EmailContent> {
-    const DECIDED: &str =
-        "The buyer's bank has decided the dispute. If it has taken money back, your statement shows that.";
+fn dispute(about: About<'_>, seller: UserId, kind: NewsKind, order: &Order, is_lost: bool) -> Option<EmailContent> {
     let purchase = order.sales().remove(&seller)?;
     let sends_tickets = order.deliveries(seller, |sending| !sending.is_off).is_some();
     let email = |subject: &str| EmailContent::new(DELIVERY, about, format!("{subject}: {}", purchase.event), SELLER);
@@ -84,10 +84,14 @@ fn dispute(about: About<'_>, seller: UserId, kind: NewsKind, order: &Order) -> O
         (NewsKind::DeliveryDisputed, false) => email("The payment is disputed")
             .says("The buyer disputes this payment with their bank, which may take the money back.")
             .says("Give the shop your evidence soon, such as the time at which these tickets were admitted."),
-        (_, true) => email("The dispute is closed")
-            .says(DECIDED)
-            .says("If tickets are still to be sent, another email asks you for them."),
-        (_, false) => email("The dispute is closed").says(DECIDED),
+        _ if is_lost => email("The dispute is lost")
+            .says("The buyer's bank has decided the dispute for the buyer, and has taken money back.")
+            .says("Your statement shows how much of it was yours."),
+        _ => email("The dispute is won").says("The buyer's bank has decided the dispute, and has taken no money back."),
+    };
+    let content = match kind == NewsKind::DeliveryDisputeClosed && sends_tickets {
+        true => content.says("If tickets are still to be sent, another email asks you for them."),
+        false => content,
     };
     Some(content.lists(purchase).leads("Show your sales", format!("{}/sell/sales", about.site)))
 }

@@ -74,6 +74,12 @@ fn is_news(amount_minor: u64, version: u64) -> bool {
     amount_minor > 0 || version == 0
 }
 
+/// Returns whether the buyer's bank has taken back an order's money, or a part of it.
+pub(super) async fn has_chargeback(mailer: &Mailer, order: OrderId) -> Result<bool, HandlerError> {
+    let back = MoneyBack::read(mailer, order).await?;
+    Ok(back.charged_back || back.refunds.iter().any(|it| it.channel == RefundChannel::Dispute && it.amount_minor > 0))
+}
+
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let id = OrderId(about.entity);
     match received.kind() {

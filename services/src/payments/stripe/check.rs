@@ -36,8 +36,9 @@ struct Check<'a> {
 }
 
 impl Stripe {
-    /// Makes one payment that is captured and refunded in part, one that needs 3-D Secure, and one with each older kind
-    /// of token. All but the first are cancelled. Their intents allow `methods`, and Stripe's test cards pay them.
+    /// Checks the key's permissions. Then makes one payment that is captured and refunded in part, one that needs 3-D
+    /// Secure, and one with each older kind of token. All but the first are cancelled. Their intents allow `methods`,
+    /// and Stripe's test cards pay them.
     ///
     /// # Errors
     /// The key is a live one.
@@ -63,6 +64,7 @@ impl Stripe {
             guest_email: None,
         };
         let mut check = Check { stripe: self, run: rand::random(), steps: Vec::new() };
+        check.permissions().await;
         check.sale(&charge("pm_card_visa")).await;
         check.challenge(&charge("pm_card_threeDSecure2Required")).await;
         // API clients may send tokens of these older kinds.
@@ -77,9 +79,13 @@ impl Check<'_> {
         format!("{LEDGER}:{}:{step}", self.run)
     }
 
+    fn take_rejection(&self) -> Option<String> {
+        self.stripe.last_rejection.lock().expect("no panic while it is locked").take()
+    }
+
     /// Records a step, and returns its value if it has passed.
     fn record<T>(&mut self, name: &'static str, result: Result<(T, String), ProviderError>) -> Option<T> {
-        let said = self.stripe.last_rejection.lock().expect("no panic while it is locked").take();
+        let said = self.take_rejection();
         let (value, result) = match result {
             Ok((value, done)) => (Some(value), Ok(done)),
             Err(error) => (None, Err(said.unwrap_or_else(|| error.to_string()))),
@@ -105,6 +111,17 @@ impl Check<'_> {
             Authorization::Held => Ok((intent.id, intent.payment_method_types.unwrap_or_default())),
             other => Err(ProviderError::Refused(format!("the card's money is not held: {other:?}"))),
         }
+    }
+
+    async fn permissions(&mut self) {
+        let result = match self.stripe.missing_permissions().await {
+            Ok(missing) if missing.is_empty() => Ok("the key reads refunds, disputes and events".into()),
+            Ok(missing) => Err(format!("the key may not read {}", missing.join(", "))),
+            Err(error) => Err(error.to_string()),
+        };
+        // These rejections must not explain a later step.
+        self.take_rejection();
+        self.steps.push(CheckedStep { name: "permissions", result });
     }
 
     async fn sale(&mut self, charge: &Charge) -> Option<()> {

@@ -198,6 +198,24 @@ impl Stripe {
         self.get::<ListBody<serde::de::IgnoredAny>>("/v1/payment_intents?limit=1").await.map(drop)
     }
 
+    /// Returns the permissions that the key lacks, of those that only money going back needs. A sale does not show
+    /// that they are missing. The names are those of Stripe's dashboard.
+    ///
+    /// # Errors
+    /// Stripe does not respond.
+    pub async fn missing_permissions(&self) -> Result<Vec<&'static str>, ProviderError> {
+        let mut missing = Vec::new();
+        for (list, permission) in [("refunds", "Charges and Refunds"), ("disputes", "Disputes"), ("events", "Events")] {
+            let response = self.send(Endpoint::Read, self.request(Method::GET, &format!("/v1/{list}?limit=1"))).await?;
+            if response.status == StatusCode::FORBIDDEN {
+                missing.push(permission);
+            } else if let Err(error @ ProviderError::Unreachable(_)) = response.read::<serde::de::IgnoredAny>() {
+                return Err(error);
+            }
+        }
+        Ok(missing)
+    }
+
     /// Returns whether the last request got no response, a server error, or a rejection of the key.
     pub fn is_failing(&self) -> bool {
         self.is_failing.load(Ordering::Relaxed)
@@ -306,26 +324,21 @@ impl Stripe {
         Ok(response)
     }
 
-    /// Returns the disputes of a charge. If the key may not read them, they count as one that is open.
-    async fn disputes(&self, intent: &Intent) -> Result<Vec<(String, Dispute)>, ProviderError> {
-        let open =
-            vec![Dispute { status: DisputeStatus::Opened, amount_minor: intent.amount_minor }.only_of(&intent.id)];
+    /// Returns the disputes of a charge. `None` if the key may not read them.
+    async fn disputes(&self, intent: &Intent) -> Result<Option<Vec<(String, Dispute)>>, ProviderError> {
         let path = format!("/v1/disputes?limit={PAGE}&payment_intent={}", path_part(&intent.id)?);
         match self.get::<ListBody<DisputeBody>>(&path).await {
             Ok(page) => {
                 self.hides_disputes.store(false, Ordering::Relaxed);
-                let disputes: Vec<_> = page
-                    .data
-                    .iter()
-                    .filter_map(|it| Some((it.id.clone()?, it.dispute(&intent.currency, intent.amount_minor))))
-                    .collect();
-                Ok(if disputes.is_empty() { open } else { disputes })
+                let named =
+                    |it: &DisputeBody| Some((it.id.clone()?, it.dispute(&intent.currency, intent.amount_minor)));
+                Ok(Some(page.data.iter().filter_map(named).collect()))
             }
             Err(ProviderError::Fault(why)) => {
                 if !self.hides_disputes.swap(true, Ordering::Relaxed) {
                     warn!(%why, "Stripe does not show its disputes: they stay open here");
                 }
-                Ok(open)
+                Ok(None)
             }
             Err(error) => Err(error),
         }
@@ -385,6 +398,8 @@ impl PaymentProvider for Stripe {
         async move {
             match self.step(Endpoint::Capture, intent_id, "capture", key).await?.standing {
                 ChargeStatus::Captured | ChargeStatus::Refunded => Ok(()),
+                // Some methods take their time: <https://docs.stripe.com/payments/paymentintents/lifecycle>.
+                ChargeStatus::Processing => Err(ProviderError::Refused("processing".into())),
                 other => Err(ProviderError::Unreachable(format!("a captured charge is {other:?}"))),
             }
         }
@@ -461,8 +476,14 @@ impl PaymentProvider for Stripe {
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
         async move {
             let refunds = self.dated_refunds(&intent.id, &intent.currency).await?;
-            let disputes = if intent.disputed { self.disputes(intent).await? } else { Vec::new() };
-            Ok(MoneyBack::of(intent.amount_minor, refunds, disputes))
+            if !intent.disputed {
+                return Ok(MoneyBack::of(intent.amount_minor, refunds, []));
+            }
+            let listed = self.disputes(intent).await?;
+            let are_disputes_hidden = listed.is_none();
+            let open = Dispute { status: DisputeStatus::Opened, amount_minor: intent.amount_minor };
+            let disputes = listed.filter(|it| !it.is_empty()).unwrap_or_else(|| vec![open.only_of(&intent.id)]);
+            Ok(MoneyBack { are_disputes_hidden, ..MoneyBack::of(intent.amount_minor, refunds, disputes) })
         }
         .boxed()
     }

@@ -268,10 +268,16 @@ async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
 
 #[tokio::test(start_paused = true)]
 async fn an_organiser_hears_of_a_dispute_and_is_not_asked_to_send_tickets() {
-    for (news, sentence) in
-        [(News::DeliveryDisputed(order()), "your evidence"), (News::DeliveryDisputeClosed(order()), "has decided")]
-    {
+    let (closed, part) =
+        (News::DeliveryDisputeClosed(order()), json!({ "version": 0, "channel": "dispute", "amountMinor": 500 }));
+    for (news, money, sentence) in [
+        (News::DeliveryDisputed(order()), json!({}), "your evidence"),
+        (closed, json!({}), "has taken no money back"),
+        (closed, json!({ "chargedBack": true }), "for the buyer"),
+        (closed, json!({ "refunds": [part] }), "for the buyer"),
+    ] {
         let routes = two_seats(&[]);
+        routes.change(order_path(), money);
         let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
         routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
         let body = EventBody::User { user: seller(), banned: false, erased: false, verified: true, epoch: 0 };

@@ -56,10 +56,12 @@ async fn a_late_refund_that_the_provider_rejects_is_listed_with_its_reason() {
     let provider = Arc::new(Scripted::default());
     provider.refunds(Err(ProviderError::Fault("the key lacks a right".into())));
     let (mut buyer, payment, _) = late_payment(&world, &provider.bank).await;
-    world.start(provider);
+    world.start(provider.clone());
     assert_eq!(buyer.settled(&payment, "voided").await["refund"], "failed");
     let lost = lost_charges(&world).await;
     assert_eq!([&lost[0]["status"], &lost[0]["refundFailure"]], ["open", "the key lacks a right"]);
+    let report = reconcile(&world.signed(Service::Payments), &*provider).await.unwrap();
+    assert_eq!(report.differences, [], "the ledger has the money as owed");
 }
 
 #[tokio::test(start_paused = true)]
@@ -97,6 +99,9 @@ async fn a_lost_charge_is_decided_once_its_bank_has_decided() {
     assert_eq!(bank.known(&first_charge).unwrap().standing, ChargeStatus::Refunded);
     assert_eq!(waits.order_status(&waiting_order).await, "complete");
     assert_eq!(repeats.order_status(&repeated_order).await, "complete");
+    let whole = repeats.get(&format!("/api/orders/{repeated_order}/whole")).await;
+    assert_eq!([&whole["payment"]["id"], &whole["latePayments"][0]["status"]], [second.as_str(), "refunded"]);
+    assert_eq!(reconcile(&world.signed(Service::Payments), &*bank).await.unwrap().differences, []);
 }
 
 #[tokio::test(start_paused = true)]

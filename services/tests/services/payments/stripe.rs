@@ -18,7 +18,7 @@ use holdfast_ledger::money::Currency;
 use holdfast_services::client::{OverHttp, Signed, Timeouts};
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{Charge, Dispute, PaymentProvider};
-use holdfast_services::payments::reconcile::{Kind, reconcile};
+use holdfast_services::payments::reconcile::{Kind, ReconcileError, reconcile};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
@@ -183,6 +183,33 @@ async fn buyers_of_an_old_account_are_sent_to_their_bank() {
     world.start(Arc::new(stripe));
     let (_, _, payment) = world.paid_with("tok_3dsNever").await;
     world.payment_until(&payment, |payment| payment["actionUrl"].is_string()).await;
+}
+
+/// Rejects the requests below these paths, as Stripe does for a key without their permission:
+/// <https://docs.stripe.com/keys/restricted-api-keys>.
+fn denying(routes: axum::Router, paths: &'static [&'static str]) -> axum::Router {
+    routes.layer(from_fn(move |request: Request, next: Next| async move {
+        if paths.contains(&request.uri().path()) {
+            let error = json!({ "error": { "type": "invalid_request_error" } });
+            return (StatusCode::FORBIDDEN, Json(error)).into_response();
+        }
+        next.run(request).await
+    }))
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_that_cannot_read_a_dispute_is_named_and_fails_the_reconciliation() {
+    let (world, bank) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+    let url = serve(denying(sandbox_server::routes(bank.clone()), &["/v1/disputes", "/v1/events"])).await;
+    let stripe = Arc::new(Stripe::new(&url, "rk_test_1").unwrap().at_most(0));
+    assert_eq!(stripe.missing_permissions().await, Ok(vec!["Disputes", "Events"]));
+    world.start(stripe.clone());
+    let (mut buyer, _, payment) = world.paid_with("tok_visa").await;
+    let charge = buyer.settled(&payment, "captured").await["intentId"].as_str().unwrap().to_string();
+    let api = world.signed(Service::Payments);
+    assert_eq!(reconcile(&api, &*stripe).await.unwrap().differences, []);
+    bank.dispute(&charge, Dispute { status: DisputeStatus::Lost, amount_minor: 2_000 }).unwrap();
+    assert_eq!(reconcile(&api, &*stripe).await, Err(ReconcileError::DisputesHidden(charge)));
 }
 
 /// Truncates the first response to each request, after the request took effect.

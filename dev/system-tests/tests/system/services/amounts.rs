@@ -27,13 +27,13 @@ async fn buyers_are_charged_the_price_in_every_special_currency() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_price_that_stripe_does_not_charge_uses_no_attempt() {
     let shop = Shop::open().await;
-    let fault = [("endpoint", "create"), ("status", "400"), ("code", "amount_too_small"), ("times", "3")];
-    shop.stripe.control("fault", &fault).await;
-    let locked = shop.lock("20", "USD").await;
+    shop.stripe.control("exchange-rate", &[("rate", "0.9")]).await;
+    let locked = shop.lock("0.50", "USD").await;
     locked.pay("pm_card_visa");
     let rejected = shop.payment_until(&locked, "refused", |payment| payment["fault"].is_string()).await;
     assert_eq!((&rejected["fault"], &rejected["status"]), (&json!("amount_too_small"), &json!("requested")));
     assert_eq!(shop.troubled().await, *std::slice::from_ref(&locked.order));
+    shop.stripe.control("exchange-rate", &[("rate", "1.1")]).await;
     locked.settled("captured").await;
     assert_eq!(locked.payment().await["attempt"], 1);
 }

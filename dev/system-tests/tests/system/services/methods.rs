@@ -52,6 +52,24 @@ async fn only_a_method_that_holds_is_captured() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_capture_that_is_processing_has_not_failed() {
+    let shop = Shop::with_methods().await;
+    shop.stripe.control("slow-captures", &[]).await;
+    let locked = shop.lock("20", "EUR").await;
+    let intent = shop.begin(&locked, "paypal").await;
+    decide_at_bank(&shop.stripe.url, &intent, "yes").await;
+    let is_read_again = async || {
+        let requests = shop.requests(|row| row["target"] == *intent).await;
+        requests.iter().skip_while(|row| row["endpoint"] != "capture").count() > 2
+    };
+    until("the charge is read twice after its capture", is_read_again).await;
+    assert_eq!(locked.payment().await["status"], "authorized");
+    decide_at_bank(&shop.stripe.url, &intent, "yes").await;
+    locked.settled("captured").await;
+    assert_eq!(shop.count("capture").await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_buyer_leaves_their_bank_and_pays_another_way() {
     let shop = Shop::with_methods().await;
     let locked = shop.lock("20", "EUR").await;
@@ -154,11 +172,13 @@ async fn the_check_makes_a_sale_and_prints_stripes_words() {
     let states: Vec<_> = books["intents"].as_array().unwrap().iter().map(|it| it["status"].as_str().unwrap()).collect();
     assert_eq!(states, ["succeeded", "canceled", "canceled", "canceled"]);
     assert_eq!(books["refunds"][0]["amount"], 5_000);
+    stripe.control("deny", &[("endpoints", "list_disputes,events")]).await;
     stripe.control("hide-challenges", &[]).await;
     stripe.control("inactive", &[("methods", "paypal")]).await;
     stripe.control("fault", &[("endpoint", "capture"), ("status", "400")]).await;
     let (passes, said) = check("sk_test_1").await;
     assert!(!passes && said.contains("does not offer paypal"), "{said}");
+    assert!(said.contains("FAILED  permissions: the key may not read Disputes, Events"), "{said}");
     assert!(said.contains("FAILED  3-D Secure"), "{said}");
     assert!(said.contains("FAILED  capture: An error that a test asked for. (req_"), "{said}");
 }
