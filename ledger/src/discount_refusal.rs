@@ -30,4 +30,8 @@ pub enum DiscountRefusal {
         minimum_minor: u64,
         currency: Currency,
     },
+    /// The discount does not have the code that is to be ended. Since version 11 of the cluster.
+    UnknownCode {
+        at: u32,
+    },
 }

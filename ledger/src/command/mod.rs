@@ -42,7 +42,7 @@ pub use arguments::{NewTicket, Seen, Wanted};
 pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
 pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode};
 pub use category_edit::{CategoryEdit, PriceEdit};
-pub use discounts::DiscountChange;
+pub use discounts::{CodeChange, DiscountChange, DiscountFields};
 pub use door::{OfflineScan, Scanner};
 pub use edits::{BrandingEdit, Dates, Edit, ProfileEdit, RoomEdit, WebhookEdit};
 pub use payments::{NewAnswer, PaymentFields};
@@ -1255,7 +1255,7 @@ pub enum Command {
     ChangeDiscount {
         discount: crate::id::DiscountId,
         change: DiscountChange,
-        tagged: NoFields,
+        tagged: DiscountFields,
     },
     /// Sets the hash of a token that appoints one more administrator within an hour. Actor: the system.
     ForceClaimToken {

@@ -371,7 +371,10 @@ impl Command {
             PreferLeaders { .. } => since(Feature::PreferredLeaders).audited_as(Action::SetPolicy, Subject::Cluster),
             UndoImport { .. } => since(Feature::ImportFiles).begins(),
             CreateDiscount { .. } => since(Feature::Discounts).begins(),
-            ChangeDiscount { .. } => since(Feature::Discounts),
+            ChangeDiscount { tagged, .. } if matches!(tagged.codes, Some(super::CodeChange::Add(_))) => {
+                since_tagged(Feature::Discounts, tagged).begins()
+            }
+            ChangeDiscount { tagged, .. } => since_tagged(Feature::Discounts, tagged),
             ForceClaimToken { .. } => {
                 since(Feature::ForcedClaims).audited_as(Action::SetBootstrapToken, Subject::Cluster)
             }

@@ -469,8 +469,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::CreateDiscount { discount, codes, .. } => {
             discounts::create_discount::run(entry, caller, discount, codes)
         }
-        Command::ChangeDiscount { discount, change, .. } => {
-            discounts::change_discount::run(entry, caller, *discount, *change)
+        Command::ChangeDiscount { discount, change, tagged } => {
+            discounts::change_discount::run(entry, caller, *discount, *change, tagged)
         }
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),

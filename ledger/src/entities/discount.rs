@@ -10,7 +10,8 @@ use crate::id::{DiscountId, ProductionId};
 use crate::money::Currency;
 use crate::outcome::Unavailable;
 use crate::secret::Secret;
-use crate::storage::tagged::NoFields;
+use crate::storage::tagged::{NoFields, tagged_fields};
+use crate::version::Feature;
 
 /// The part of each ticket's price that a discount takes off.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -113,6 +114,15 @@ pub struct DiscountCode {
     pub code: Secret,
     /// The number of tickets that are locked or sold with it.
     pub taken: u32,
+    #[serde(skip)]
+    pub tagged: CodeFields,
+}
+
+tagged_fields! {
+    pub struct CodeFields {
+        /// The organiser has ended this code alone.
+        1 => ended: (), since Feature::DiscountEdits.since();
+    }
 }
 
 /// The discount of an order's line, as it was at the lock.

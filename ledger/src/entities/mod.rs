@@ -79,7 +79,7 @@ pub use category::{
 pub use change::Change;
 pub use delivery::{Delivery, DeliveryHold, DeliveryStage};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, PreferredLeaders, Provider};
-pub use discount::{CodeId, Discount, DiscountCode, LineDiscount, Reduction};
+pub use discount::{CodeFields, CodeId, Discount, DiscountCode, LineDiscount, Reduction};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use import_key::{ImportFile, ImportKey};
 pub use journal::{

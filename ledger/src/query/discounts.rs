@@ -14,6 +14,7 @@ use crate::storage::tables::Table;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KnownCode {
     pub id: CodeId,
+    /// For a code that was ended alone, its end is 0.
     pub discount: Discount,
     /// The number of tickets that are locked or sold with the code.
     pub taken: u32,
@@ -22,8 +23,11 @@ pub struct KnownCode {
 impl<S: Read> State<S> {
     /// Returns a code that another row refers to.
     pub(crate) fn code_required(&self, organiser: UserId, id: CodeId) -> Result<KnownCode, StoreError> {
-        let discount = self.row_required(Table::Discounts, &keys::pair(organiser.0, id.discount.0))?;
-        let DiscountCode { taken, .. } = self.row_required(Table::DiscountCodes, &keys::discount_code(id))?;
+        let mut discount: Discount = self.row_required(Table::Discounts, &keys::pair(organiser.0, id.discount.0))?;
+        let DiscountCode { taken, tagged, .. } = self.row_required(Table::DiscountCodes, &keys::discount_code(id))?;
+        if tagged.ended.is_some() {
+            discount.until_ms = Some(0);
+        }
         Ok(KnownCode { id, discount, taken })
     }
 }
@@ -69,6 +73,12 @@ pub fn discounts<S: Read>(
         let id = keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?;
         Ok(Some((DiscountId(id), state.row_required(list.table, key)?)))
     })
+}
+
+/// Returns a code as the organiser typed it, unless it has moved to another discount.
+pub fn code_text<S: Read>(state: &State<S>, id: CodeId) -> Result<Option<String>, StoreError> {
+    let row: DiscountCode = state.row_required(Table::DiscountCodes, &keys::discount_code(id))?;
+    Ok(Some(String::from(&*row.code)).filter(|code| !code.is_empty()))
 }
 
 /// Returns the codes of a discount, in the order in which they were given.

@@ -71,7 +71,7 @@ pub use box_office::{external_sales, repayments_due, tills};
 pub use branding::{branding, logo};
 pub use contested::{early_refusal, refusal_of_newcomer, refusal_of_ticket};
 pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries};
-pub use discounts::{KnownCode, discount, discount_codes, discounts, has_discounts, known_code};
+pub use discounts::{KnownCode, code_text, discount, discount_codes, discounts, has_discounts, known_code};
 pub use door::{
     DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guest_at_door, guests, guests_of_order, show_of_door,
 };
@@ -91,7 +91,8 @@ pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
     payments_troubled, sales_of_seller, users_by_email,
 };
-pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
+pub(crate) use orders::is_replaceable;
+pub use orders::{order, orders_of_user, payment, payments_open, tickets_to_replace, unseen_changes};
 pub use organisers::{
     Organisers, door_of_user, issues_for_approved, may, memberships, organiser_logo, organiser_logo_file, organisers,
     permit, profile, seller_of, staff, staff_member, test_email, workplace,

@@ -1,6 +1,6 @@
 //! Queries for the limits of one visitor.
 
-use crate::entities::{Order, VisitorQuotas};
+use crate::entities::{Order, User, VisitorQuotas};
 use crate::id::{OrderId, ShowId, UserId};
 use crate::limits::LOCKS_PER_USER_MAX;
 use crate::state::State;
@@ -27,13 +27,9 @@ pub fn is_email_withheld<S: Read>(state: &State<S>, order: OrderId) -> Result<bo
     Ok(state.store().get(Table::EmailsWithheld, order.as_bytes())?.is_some())
 }
 
-/// Returns the tickets that a user has locked or waits for. A show may occur several times.
-pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<UnpaidTickets>, StoreError> {
-    let Some(user) = super::user(state, id)? else { return Ok(Vec::new()) };
-    let one = |ticket, is_awaited| -> Result<UnpaidTickets, StoreError> {
-        Ok(UnpaidTickets { show: super::ticket(state, ticket)?.and_then(|ticket| ticket.show), count: 1, is_awaited })
-    };
-    let (mut unpaid, mut locks) = (Vec::new(), user.locks.clone());
+/// Returns the orders that hold tickets for a user, or for a guest's companions.
+pub(super) fn live_orders<S: Read>(state: &State<S>, id: UserId, user: &User) -> Result<Vec<OrderId>, StoreError> {
+    let mut locks = user.locks.clone();
     for companion in user.companions() {
         locks.extend(super::user(state, *companion)?.into_iter().flat_map(|it| it.locks));
     }
@@ -41,7 +37,17 @@ pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<Unpai
         let listed = state.ids_under(Table::LocksByUser, id.as_bytes(), LOCKS_PER_USER_MAX as usize)?;
         locks.extend(listed.into_iter().map(OrderId));
     }
-    for order in locks {
+    Ok(locks)
+}
+
+/// Returns the tickets that a user has locked or waits for. A show may occur several times.
+pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<UnpaidTickets>, StoreError> {
+    let Some(user) = super::user(state, id)? else { return Ok(Vec::new()) };
+    let one = |ticket, is_awaited| -> Result<UnpaidTickets, StoreError> {
+        Ok(UnpaidTickets { show: super::ticket(state, ticket)?.and_then(|ticket| ticket.show), count: 1, is_awaited })
+    };
+    let mut unpaid = Vec::new();
+    for order in live_orders(state, id, &user)? {
         for line in state.row_required::<Order>(Table::Orders, order.as_bytes())?.lines {
             unpaid.push(one(line.ticket, false)?);
         }

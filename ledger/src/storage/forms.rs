@@ -5,10 +5,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::entities::{
-    Admission, ApiKey, AuditRow, Bootstrap, Branding, Change, Deployment, IdempotencyRecord, Issuer, LostCharge,
-    NodeKey, Order, OrderRefund, Organiser, Payment, Personal, Picture, Place, Profile, Quotas, RefundChannel,
-    RefundRequest, RefundSum, Request, Room, Sale, SaleRefund, Segment, SegmentSeats, ServiceKey, Session, Show,
-    StaffMember, Stock, Ticket, User, WaitingParty, Webhook,
+    Admission, ApiKey, AuditRow, Bootstrap, Branding, Change, Deployment, DiscountCode, IdempotencyRecord, Issuer,
+    LostCharge, NodeKey, Order, OrderRefund, Organiser, Payment, Personal, Picture, Place, Profile, Quotas,
+    RefundChannel, RefundRequest, RefundSum, Request, Room, Sale, SaleRefund, Segment, SegmentSeats, ServiceKey,
+    Session, Show, StaffMember, Stock, Ticket, User, WaitingParty, Webhook,
 };
 use crate::event::Event;
 use crate::id::{PlaceId, RefundId, TicketId, UserId};
@@ -149,7 +149,7 @@ of_one_form!(crate::entities::Earnings, crate::entities::ProviderTransfer);
 of_one_form!(crate::entities::PayoutAccount, crate::entities::PayoutControl);
 of_one_form!(crate::entities::Answers, crate::entities::PaymentMethods, crate::entities::ShopSettings);
 of_one_form!(crate::entities::PreferredLeaders);
-of_one_form!(crate::entities::CodeId, crate::entities::Discount, crate::entities::DiscountCode);
+of_one_form!(crate::entities::CodeId, crate::entities::Discount);
 of_one_form!((TicketId, crate::id::OrderId), crate::identity::Digest, crate::entities::LogoInfo);
 of_several_forms! {
     Deployment {
@@ -206,7 +206,7 @@ of_several_forms! {
 as_shipped!(Deployment, Event, Meta, RefundRequest, Webhook);
 with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
 with_tagged_fields!(ApiKey, Branding, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
-with_tagged_fields!(IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
+with_tagged_fields!(DiscountCode, IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 with_tagged_fields!(Ticket);

@@ -8,10 +8,10 @@
 //! Story: "a new choice replaces the unpaid order".
 
 use crate::compat::OrderItems;
-use crate::entities::{CancelReason, Order, OrderStatus};
+use crate::entities::{CancelReason, Order};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{Id, OrderId, ShowId, TicketId, UserId};
-use crate::query::is_from_waiting_list;
+use crate::query::is_replaceable;
 use crate::storage::store::{StoreError, Write};
 
 /// `place` places the new order, which has these items.
@@ -60,8 +60,7 @@ fn unpaid_orders<S: Write>(
     let mut orders = Vec::new();
     for id in live {
         let order = entry.order_required(id)?;
-        let mut is_replaced =
-            order.status == OrderStatus::Created && !order.is_hold() && !is_from_waiting_list(entry.state, id)?;
+        let mut is_replaced = is_replaceable(entry.state, id, &order)?;
         for line in &order.lines {
             is_replaced = is_replaced && production_of_ticket(entry, Some(line.ticket))? == Some(production);
         }

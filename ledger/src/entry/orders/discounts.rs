@@ -3,8 +3,10 @@
 //! A discount only lowers the price that a line locks. So refunds, resales, tax, fees and payouts need no rule for it. A
 //! use belongs to the ticket, and comes back when that leaves its buyer.
 //!
+//! Since version 11, a ticket that would also be free at the standard price gets that one, and so uses up no early bird.
+//!
 //! Stories: "a discount lowers the locked price", "a use of a code follows its ticket", "a late payment takes its code
-//! again", "the box office takes a code".
+//! again", "the box office takes a code", "a free pass uses up no early bird".
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -29,11 +31,13 @@ pub(crate) struct Quote {
     price_name: Option<String>,
     pub price_minor: u64,
     pub discount: Option<LineDiscount>,
+    /// The title at the standard price, if the discount has made that price replace a step.
+    pub standard_title: Option<String>,
 }
 
 impl Quote {
     pub fn new(category: Option<CategoryId>, price_name: Option<String>, price_minor: u64) -> Quote {
-        Quote { category, price_name, price_minor, discount: None }
+        Quote { category, price_name, price_minor, discount: None, standard_title: None }
     }
 }
 
@@ -85,6 +89,13 @@ impl<S: Write> Entry<'_, S> {
             let uses = used.entry(*id).or_default();
             if discount.left(*taken + *uses) != Some(0) {
                 *uses += 1;
+                let is_always_free = discount.lowered(self.category_required(category)?, None, currency) == Some(0);
+                if is_always_free
+                    && self.has(Feature::FreePasses)
+                    && let Some((title, standard_minor)) = self.terms(category, None)?
+                {
+                    (quote.standard_title, quote.price_minor) = (Some(title), standard_minor);
+                }
                 let price_before_minor = std::mem::replace(&mut quote.price_minor, lowered_minor);
                 quote.discount = Some(LineDiscount { code: *id, name: discount.name.clone(), price_before_minor });
             }

@@ -33,6 +33,9 @@ impl Pick {
         if quote.discount.is_some() {
             (self.price_minor, self.discount) = (quote.price_minor, quote.discount);
         }
+        if let Some(title) = quote.standard_title {
+            (self.title, self.price_id) = (title, None);
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use bytes::Bytes;
-use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
+use holdfast_ledger::command::{Actor, Batch, CodeChange, Command, DiscountFields, Submitted};
 use holdfast_ledger::entities::{Discount, Reduction};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::{CODES_PER_DISCOUNT_MAX, CODES_PER_ORGANISER_MAX, DISCOUNTS_PER_ORGANISER_MAX};
@@ -134,5 +134,26 @@ fn an_approved_organiser_has_a_bounded_number_of_discounts() {
     }
     let refusal = Refusal::TooMany { what: Bound::Discounts, max: DISCOUNTS_PER_ORGANISER_MAX as u32 };
     assert_eq!(shop.ask(&shop.seller.clone(), half_price(1..2)), Err(refusal));
+    shop.check();
+}
+
+#[test]
+fn added_codes_count_against_the_bounds_of_their_discount_and_their_organiser() {
+    let mut shop = Shop::at(11);
+    let Reply::Discount { organiser, discount } = shop.sell(half_price(0..1)) else { panic!("no discount") };
+    let seller = shop.seller.clone();
+    let add = |numbers: std::ops::Range<usize>| {
+        let codes = Some(CodeChange::Add(numbers.map(|number| format!("MORE{number}").into()).collect()));
+        let tagged = DiscountFields { codes, ..DiscountFields::default() };
+        Command::ChangeDiscount { discount, change: Default::default(), tagged }
+    };
+    assert_eq!(shop.ask(&seller, add(0..CODES_PER_DISCOUNT_MAX)), Err(DiscountRefusal::InvalidCodes.into()));
+    for first in (1..CODES_PER_ORGANISER_MAX).step_by(CODES_PER_DISCOUNT_MAX) {
+        shop.sell(half_price(first..CODES_PER_ORGANISER_MAX.min(first + CODES_PER_DISCOUNT_MAX)));
+    }
+    let refusal = Refusal::TooMany { what: Bound::DiscountCodes, max: CODES_PER_ORGANISER_MAX as u32 };
+    assert_eq!(shop.ask(&seller, add(0..1)), Err(refusal));
+    shop.must(&Actor::System, Command::SetOrganiser { user: organiser, approved: true, shows_max: None });
+    shop.sell(add(1..CODES_PER_DISCOUNT_MAX));
     shop.check();
 }
