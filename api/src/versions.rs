@@ -47,6 +47,11 @@ pub fn has_discounts(version: Version) -> bool {
     Feature::Discounts.enabled(version)
 }
 
+/// Without them, a change of a discount must not name its other terms than the limit and the end.
+pub fn has_discount_edits(version: Version) -> bool {
+    Feature::DiscountEdits.enabled(version)
+}
+
 /// Without them, only a seat that is not sold can be kept back.
 pub fn has_sold_seats(version: Version) -> bool {
     Feature::SoldSeats.enabled(version)

@@ -64,14 +64,18 @@ function seatLine(form, seat, ticket) {
  * Shows the amount that a seat gets at the current price, after `earlier` seats of its category.
  * @param {HTMLFormElement} form
  * @param {HTMLOptionElement} option
+ * @param {string} category
  * @param {string} steps
  * @param {number} earlier
  */
-function labelCurrentPrice(form, option, steps, earlier) {
+function labelCurrentPrice(form, option, category, steps, earlier) {
   const amounts = steps.split(" ");
   const amount = amounts[Math.min(earlier, amounts.length - 1)];
   option.dataset.label ??= option.text;
-  option.text = amount === amounts[0] ? option.dataset.label : formatSum(form, Number(amount));
+  const before = formatSum(form, Number(amount));
+  const lowered = discountOf(form).lowered?.[`${category} ${amount}`];
+  const words = lowered === undefined ? before : t("event-price-instead-of", { price: formatSum(form, lowered), before });
+  option.text = amount === amounts[0] ? option.dataset.label : words;
 }
 
 /**
@@ -92,7 +96,7 @@ function listSeats(form, ticked) {
     const [select, category] = [line.querySelector("select"), seatData(seat, "category")];
     const steps = form.querySelector(`[data-steps-of="${category}"]`)?.getAttribute("data-amounts");
     const earlier = atCurrentPrice.filter((other) => other === category).length;
-    if (select && steps) labelCurrentPrice(form, select.options[0], steps, earlier);
+    if (select && steps) labelCurrentPrice(form, select.options[0], category, steps, earlier);
     const isNamed = Boolean(select?.selectedIndex);
     if (!steps || isNamed) return { steps: select?.selectedOptions[0]?.dataset.minor ?? seatData(seat, "minor"), isNamed };
     atCurrentPrice.push(category);
@@ -101,13 +105,21 @@ function listSeats(form, ticked) {
 }
 
 /**
+ * Returns the discount of the buyer's code. The keys of `lowered` are a category and a price.
+ * @param {HTMLFormElement} form
+ * @returns {{name?: string, left?: number, lowered?: Record<string, number>}}
+ */
+function discountOf(form) {
+  return JSON.parse(form.querySelector("[data-discount]")?.getAttribute("data-discount") ?? "{}");
+}
+
+/**
  * Returns what the buyer's code takes off some tickets, in minor units. The dearest get what its limit has left.
  * @param {HTMLFormElement} form
  * @param {{category: string, minor: number}[]} tickets
  */
 function reduction(form, tickets) {
-  /** @type {{name?: string, left?: number, lowered?: Record<string, number>}} The keys are a category and a price. */
-  const { name, left, lowered = {} } = JSON.parse(form.querySelector("[data-discount]")?.getAttribute("data-discount") ?? "{}");
+  const { name, left, lowered = {} } = discountOf(form);
   const parts = tickets.sort((one, other) => other.minor - one.minor).map(({ category, minor }) => minor - (lowered[`${category} ${minor}`] ?? minor));
   const off = parts.filter(Boolean).slice(0, left ?? Infinity).reduce((sum, part) => sum + part, 0);
   form.querySelector("#reduction")?.toggleAttribute("hidden", !off);

@@ -114,7 +114,8 @@ pub async fn once_after(
     .await
 }
 
-/// Returns the command that the same request becomes in a cluster below version 6, or for an order below version 10.
+/// Returns the command that the same request becomes in a cluster below version 6, for an order below version 10,
+/// and for a discount that is sent back whole below version 11.
 fn superseded(command: &Command) -> Option<Command> {
     match command {
         Command::RefundLines { order, part: RefundPart::All } => Some(Command::RequestRefund { order: *order }),
@@ -123,6 +124,9 @@ fn superseded(command: &Command) -> Option<Command> {
         }
         Command::PlaceAtStandardPrices { .. } => {
             Some(OrderRequest { has_standard_prices: false, ..OrderRequest::of(command)? }.into_command())
+        }
+        Command::ChangeDiscount { discount, change, tagged } if tagged.name.is_some() => {
+            Some(Command::ChangeDiscount { discount: *discount, change: *change, tagged: Default::default() })
         }
         Command::PlaceCodedSeats { seats, .. } if seats.iter().all(|seat| seat.price_name.is_none()) => {
             Some(Command::PlaceOrder { tickets: seats.iter().map(|seat| seat.wanted.clone()).collect() })

@@ -50,6 +50,10 @@ pub struct CodeView {
     pub code: String,
     /// The number of tickets that are locked or sold with it.
     pub taken: u32,
+    /// Present and true if the organiser has ended this code alone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub ended: bool,
 }
 
 /// The discount of the request's `code`.

@@ -41,6 +41,9 @@ pub struct LineView<'a> {
     /// The name of the discount that has lowered `price`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub discount: Option<Cow<'a, str>>,
+    /// For staff who may list the organiser's discounts: the code that has lowered `price`.
+    #[serde(rename = "discountCode", skip_serializing_if = "Option::is_none")]
+    pub discount_code: Option<Cow<'a, str>>,
     /// The ticket's own name, if its show asks for one. After a transfer, only the show's staff get it.
     #[serde(rename = "holderName", skip_serializing_if = "Option::is_none")]
     pub holder_name: Option<Cow<'a, str>>,

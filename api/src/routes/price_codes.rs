@@ -28,7 +28,7 @@ use crate::wire::fields::{self, FieldErrors, Raw};
 pub struct CodeQuery {
     /// Also returns the prices and categories that have this code, or its discount. Wrong codes are limited by address,
     /// unless the caller may list the organiser's codes.
-    code: Option<String>,
+    pub code: Option<String>,
 }
 
 impl CodeQuery {

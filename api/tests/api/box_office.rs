@@ -29,7 +29,7 @@ async fn read(show: &mut Show, rest: &str) -> Value {
 }
 
 /// Returns a new member of the show's staff, and their address.
-async fn hire(show: &mut Show, role: &str) -> (Client, String) {
+pub async fn hire(show: &mut Show, role: &str) -> (Client, String) {
     let (mut member, email) = (Client::anonymous(SHARED_URL), new_email());
     member.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
     show.organiser.put("/api/organisers/me", json!({"name": "Town Hall"})).await.is(200);

@@ -90,7 +90,10 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/operator/webhooks/{id}" | "/api/organisers/me/webhooks/{id}" => {
             json!({"url": "https://ann:secret@example.org/", "eventTypes": ["order:completed"]})
         }
-        "/api/organisers/me/discounts/{id}" => json!({"limit": 2, "until": time(1)}),
+        "/api/organisers/me/discounts/{id}" => json!({
+            "name": "Friends", "amount": 5, "currency": "USD", "limit": 2, "until": time(1), "categories": ["Floor"],
+            "productionId": client.get(&show.path("")).await.body["productionId"],
+        }),
         "/api/orders/{id}/name" => json!({"name": "Ada"}),
         "/api/organisers/me" => json!({
             "name": "Players", "legalName": "Players Ltd", "address": "1 Lane", "taxNumber": "GB1", "taxNote": "Exempt",
@@ -172,6 +175,10 @@ async fn check(method: &str, route: &str, optional: &[String]) {
             // These two exclude each other.
             (full["delivery"], full["sellsAfterStart"]) = (json!("seller"), json!(false));
         }
+        if pointer == "/percent" {
+            // A discount has either this or an amount.
+            (full["percent"], full["amount"], full["currency"]) = (json!(5), Value::Null, Value::Null);
+        }
         if pointer.ends_with("/onReceipt") {
             full["questions"][0] = json!({"id": "firm", "label": "Firm", "kind": "text", "onReceipt": true});
         }
@@ -189,7 +196,8 @@ async fn check(method: &str, route: &str, optional: &[String]) {
         } else {
             let shown = if route.ends_with("/next-price") { "/nextPrice" } else { pointer };
             let is_kept = removed.is(200).body.pointer(shown) == saved.pointer(shown);
-            assert_eq!(is_kept, PERMANENT.contains(&name), "{route} with null as {pointer}");
+            let is_permanent = PERMANENT.contains(&name) && !route.contains("/discounts/");
+            assert_eq!(is_kept, is_permanent, "{route} with null as {pointer}");
         }
     }
 }

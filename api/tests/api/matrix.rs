@@ -329,6 +329,8 @@ impl Things {
             ("PUT", "/api/organisers/me") => json!({"name": "Corn Exchange"}),
             ("POST", "/api/organisers/me/discounts") => json!({"name": "Crew", "percent": 20, "generate": 1}),
             ("PATCH", "/api/organisers/me/discounts/{id}") => json!({"limit": 2}),
+            ("POST", "/api/organisers/me/discounts/{id}/codes") => json!({"generate": 1}),
+            ("POST", "/api/organisers/me/discounts/{id}/codes/end") => json!({"codes": ["CREW"]}),
             ("POST", "/api/organisers/me/staff") => json!({"email": new_email(), "role": "manager"}),
             ("POST", "/api/organisers/staff/accept" | "/api/organisers/contact/confirm") => json!({"token": "x"}),
             ("PUT", "/api/users/me/workplace") => json!({ "organiserId": caller.id }),

@@ -265,6 +265,9 @@ event-discount-for-count =
        *[other] Er gilt für bis zu { $count } Tickets.
     }
 event-instead-of = statt
+event-price-instead-of = { $price } statt { $before }
+event-code-not-for-waiting = Ihr Code gilt nicht für Tickets von der Warteliste.
+order-code-lowers-nothing = Dieser Code senkt den Preis dieser Tickets nicht.
 discount-name = Rabatt: { $name }
 remove-it = Entfernen
 event-do-code = Haben Sie einen Code?

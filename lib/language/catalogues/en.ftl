@@ -262,6 +262,9 @@ event-discount-for-count =
        *[other] It is for up to { $count } tickets.
     }
 event-instead-of = instead of
+event-price-instead-of = { $price } instead of { $before }
+event-code-not-for-waiting = Your code does not apply to tickets from the waiting list.
+order-code-lowers-nothing = This code does not lower the price of these tickets.
 discount-name = Discount: { $name }
 remove-it = Remove it
 event-do-code = Do you have a code?

@@ -273,6 +273,9 @@ event-discount-for-count =
        *[other] Vale para un máximo de { $count } entradas.
     }
 event-instead-of = en lugar de
+event-price-instead-of = { $price } en lugar de { $before }
+event-code-not-for-waiting = Tu código no se aplica a las entradas de la lista de espera.
+order-code-lowers-nothing = Este código no rebaja el precio de estas entradas.
 discount-name = Descuento: { $name }
 remove-it = Quitarlo
 event-do-code = ¿Tienes un código?

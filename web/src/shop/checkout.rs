@@ -27,6 +27,9 @@ pub struct Checkout {
     pub profile: Option<holdfast_api::model::organisers::SellerView>,
     pub is_cancelled: bool,
     pub asks_name: bool,
+    pub takes_code: bool,
+    /// Why the code that the buyer has entered was rejected. Empty if none was.
+    pub code_problem: String,
     /// The show's deadline for refund requests has passed.
     pub refunds_ended: bool,
 }
@@ -56,6 +59,10 @@ impl Checkout {
             },
             profile: organised.and_then(|show| show.seller.clone()),
             asks_name: organised.is_some_and(|show| show.asks_name),
+            takes_code: visit.version.has_discounts()
+                && organised.is_some_and(|show| show.accepts_codes)
+                && super::late_code::takes_code(order),
+            code_problem: String::new(),
             is_cancelled: show.as_ref().is_some_and(Show::is_cancelled),
             refunds_ended: organised.is_some_and(|show| show.refunds_ended(visit.now_ms())),
         };

@@ -9,6 +9,7 @@ pub mod derived;
 pub mod embed;
 pub mod guest;
 mod home;
+mod late_code;
 pub mod listing_link;
 mod loose;
 mod nearest;
@@ -61,6 +62,7 @@ pub fn routes() -> PageRoutes {
         .form("/orders/{id}/answers", "", Load::Exempt, answers::save)
         .form("/orders/{id}", "/address", Load::Exempt, orders::correct_address)
         .form("/orders/{id}", "/name", Load::Exempt, buyer_name::change)
+        .form("/orders/{id}", "/code", Load::Begin, late_code::apply)
         .form("/orders/{id}", "/extend", Load::Exempt, orders::extend)
         .form("/orders/{id}", "/cancel", Load::Exempt, orders::cancel)
         .form("/orders/{id}", "/refund-request", Load::Exempt, orders::ask_refund)

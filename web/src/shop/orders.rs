@@ -92,6 +92,10 @@ impl OrderPage {
         (self.form_state, self.alert) = (form_state, alert);
     }
 
+    pub(super) fn reject_code(&mut self, problem: String) {
+        self.checkout.code_problem = problem;
+    }
+
     fn delivery_notes(&self) -> std::collections::BTreeSet<&'static str> {
         self.order.tickets.iter().filter_map(|line| line.seat.delivery_note()).collect()
     }

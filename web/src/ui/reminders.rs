@@ -47,6 +47,7 @@ pub struct NextShow {
 pub struct Reminders {
     /// What the visitor has to do comes first, that with the least time on top.
     all: Vec<Reminder>,
+    pub has_unpaid_order: bool,
     pub shows: Arc<[NextShow]>,
     pub now_ms: u64,
 }
@@ -102,11 +103,11 @@ impl Reminders {
         let mut all: Vec<Reminder> = orders.iter().filter_map(Reminder::of_order).collect();
         all.extend(places.iter().filter_map(Reminder::of_place).chain(parties.into_iter().map(Reminder::of_party)));
         all.sort_by_key(|reminder| (!reminder.is_due, reminder.left_s.unwrap_or(u64::MAX)));
-        Reminders { all, shows, now_ms }
+        Reminders { all, has_unpaid_order: orders.iter().any(Order::is_payable), shows, now_ms }
     }
 
     pub fn of_shows(shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
-        Reminders { all: Vec::new(), shows, now_ms }
+        Reminders { all: Vec::new(), has_unpaid_order: false, shows, now_ms }
     }
 
     /// Returns the first reminders that lead to other pages than `here`, one for each page.

@@ -147,6 +147,10 @@ impl ClusterVersion {
         Feature::Discounts.enabled(self.0)
     }
 
+    pub fn has_discount_edits(self) -> bool {
+        Feature::DiscountEdits.enabled(self.0)
+    }
+
     pub fn has_following_sales(self) -> bool {
         Feature::FollowingSales.enabled(self.0)
     }

@@ -2,6 +2,7 @@
 //! other shows. By its id alone, staff read an issued order with all its dates.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 use axum::response::Response;
 use holdfast_events::wire::Price;
@@ -90,6 +91,8 @@ pub struct ShowOrder {
     details: OrderDetails,
     /// The tickets of the show, and whether a refund has left or will leave each off sale.
     own: Vec<(TicketId, bool)>,
+    /// The discount code of each ticket that has one. Empty unless the reader may list the organiser's codes.
+    codes: BTreeMap<TicketId, String>,
     email: Option<String>,
     issued_by: Option<String>,
     may_refund: bool,
@@ -114,6 +117,7 @@ impl ShowOrder {
             Ok(query::personal(state, user)?.map(|personal| personal.email).filter(|email| !email.is_empty()))
         };
         let (mut own, mut organiser) = (Vec::new(), None);
+        let mut codes = BTreeMap::new();
         let details = OrderDetails::read_after(state, last_show, &[(id, &order)])?;
         for line in &order.lines {
             let Some(ticket) = details.ticket(line.ticket) else { continue };
@@ -128,6 +132,11 @@ impl ShowOrder {
                 continue;
             }
             organiser = Some(ticket.seller);
+            if let Some(discount) = order.discount_of(line.ticket)
+                && query::may(state, principal, ticket.seller, Permission::Shows)?
+            {
+                codes.extend(query::code_text(state, discount.code)?.map(|code| (line.ticket, code)));
+            }
             let is_leaving = order.refunds.refunding.contains(&line.ticket) && !order.relist.contains(&line.ticket);
             let is_seat = ticket.is_in_stock() && !ticket.is_standing();
             own.push((line.ticket, is_seat && (is_leaving || ticket.refunded == Some(id))));
@@ -137,7 +146,18 @@ impl ShowOrder {
         let may_refund = organiser.map_or(Ok(false), |it| query::may(state, principal, it, Permission::Refunds))?;
         let payment = order.payments.last().map_or(Ok(None), |id| query::payment(state, *id))?;
         let awaits_capture = payment.is_some_and(|payment| !payment.is_captured());
-        Ok(ShowOrder { id, order, details, own, email, issued_by, may_refund, awaits_capture, hides_people: false })
+        Ok(ShowOrder {
+            id,
+            order,
+            details,
+            own,
+            codes,
+            email,
+            issued_by,
+            may_refund,
+            awaits_capture,
+            hides_people: false,
+        })
     }
 
     /// Returns `None` unless the order is sold or a hold, and has tickets of the show.
@@ -172,6 +192,7 @@ impl ShowOrder {
             self.leave_out_others(&mut view);
         }
         for line in &mut view.tickets {
+            line.discount_code = self.codes.get(&line.id).map(Cow::from);
             line.off_sale = self.own.contains(&(line.id, true));
             let named = self.details.holder_names.get(&(self.id, line.id)).filter(|_| !self.hides_people);
             line.holder_name = named.map(|(_, name)| Cow::from(name));
@@ -222,7 +243,7 @@ pub async fn respond_to_staff(
     let seen =
         app.read(Consistency::Linearizable, |state| ShowOrder::on_all_dates(state, caller.principal(), id)).await?;
     let Some(found) = &seen.value else { return Ok(None) };
-    let for_staff = codec::encode(&(&found.own, &found.email, &found.issued_by, found.may_refund));
+    let for_staff = codec::encode(&(&found.own, &found.codes, &found.email, &found.issued_by, found.may_refund));
     let parts = [found.order.deadline_ms, found.details.digest(), seen.extensions_max.into(), xxh3_64(&for_staff)];
     let tag = Tag::of(found.order.version).with(&parts).weak();
     if let Some(response) = tag.not_modified(headers, seen.index) {

@@ -172,12 +172,17 @@ struct GuestView {
     /// Why the ticket admits nobody at the moment, apart from an earlier admission.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Rejection>,
+    /// For staff who may list the organiser's discounts: the code with which the ticket was bought. Absent after a resale.
+    #[serde(rename = "discountCode", skip_serializing_if = "Option::is_none")]
+    discount_code: Option<String>,
 }
 
 fn guest_views(state: &Ledger, staff: &Staff, guests: Vec<DoorGuest>) -> Result<Vec<GuestView>, StoreError> {
     let mut tickets = DoorTickets::new(state).with_all_answers(staff.finds_orders);
     let view = |guest: DoorGuest| {
+        let code = guest.ticket.tagged.discount.filter(|_| staff.sees_codes && !guest.ticket.is_resold());
         Ok(GuestView {
+            discount_code: code.map_or(Ok(None), |code| query::code_text(state, code))?,
             holder: guest.holder,
             email: query::personal(state, guest.holder)?.map(|personal| personal.email),
             reason: guest.void.map(Rejection::from),

@@ -47,6 +47,8 @@ pub struct Staff {
     pub actor: Actor,
     /// Whether they may find orders, and so see all answers.
     pub finds_orders: bool,
+    /// Whether they may list the organiser's discount codes.
+    pub sees_codes: bool,
 }
 
 impl Staff {
@@ -82,7 +84,8 @@ fn signed_in(state: &Ledger, show: ShowId, caller: &Caller) -> Result<Result<Sta
     let permitted = query::permit(state, caller.principal(), door.seller, Permission::Door)?;
     let show = permitted.and(query::show_of_door(state, door)?);
     let finds_orders = query::may(state, caller.principal(), door.seller, Permission::FindOrders)?;
-    Ok(show.map(|show| Staff { door, show, gate: None, actor: caller.actor(), finds_orders }))
+    let sees_codes = caller.sees_codes() && query::may(state, caller.principal(), door.seller, Permission::Shows)?;
+    Ok(show.map(|show| Staff { door, show, gate: None, actor: caller.actor(), finds_orders, sees_codes }))
 }
 
 fn at_gate(state: &Ledger, show: ShowId, text: &str) -> Result<Result<Staff, Refusal>, StoreError> {
@@ -93,5 +96,12 @@ fn at_gate(state: &Ledger, show: ShowId, text: &str) -> Result<Result<Staff, Ref
     if !query::gate_is_open(state, &gate)? {
         return Ok(Err(Refusal::GateRevoked));
     }
-    Ok(Ok(Staff { door: gate.door, show, gate: Some((id, gate)), actor: Actor::Anonymous, finds_orders: false }))
+    Ok(Ok(Staff {
+        door: gate.door,
+        show,
+        gate: Some((id, gate)),
+        actor: Actor::Anonymous,
+        finds_orders: false,
+        sees_codes: false,
+    }))
 }

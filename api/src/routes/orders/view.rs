@@ -26,6 +26,7 @@ impl<'a> OrderView<'a> {
             price: Price::new(line.price_minor, order.currency),
             price_before: order.discount_of(line.ticket).map(|it| Price::new(it.price_before_minor, order.currency)),
             discount: order.discount_of(line.ticket).map(|it| Cow::from(&it.name)),
+            discount_code: None,
             holder_name: None,
             version: line.ticket_version,
             seat: SeatView::default(),

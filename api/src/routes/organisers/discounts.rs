@@ -4,153 +4,30 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::{Command, DiscountChange};
+use holdfast_ledger::command::{CodeChange, Command, DiscountChange, DiscountFields};
 use holdfast_ledger::entities::{Discount, DiscountCode, Permission, Reduction, TaxRate};
 use holdfast_ledger::id::{DiscountId, UserId};
-use holdfast_ledger::limits::{
-    CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX, CODES_PER_DISCOUNT_MAX, DISCOUNT_NAME_CHARS_MAX,
-};
-use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query::{self, Cursor, Page};
-use holdfast_ledger::secret::Secret;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
+use super::discount_bodies::{ChangeBody, DiscountBody, EndedCodesBody, NewCodesBody};
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery, acting, idempotency};
 use crate::model::discounts::{CodeView, DiscountView};
-use crate::routes::shows::questions::lines;
 use crate::versions;
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, path_id};
+use crate::wire::fields::path_id;
 use crate::wire::headers::{json, located, marked};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, Problem, Time};
+use crate::wire::shapes::{IdempotencyParam, Problem};
 
-/// The characters of random codes. None is easily taken for another.
-const ALPHABET: &[u8] = b"23456789ABCDEFGHJKMNPQRSTUVWXYZ";
-/// About 49 bits.
-const RANDOM_CODE_CHARS: usize = 10;
 /// A page of the list ends with the discount at which it has this many codes.
 const CODES_PER_PAGE: usize = 20_000;
-
-/// A discount. Give `percent`, or `amount` with `currency`; and `codes` or `generate`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewDiscount, example = json!({"name": "Speakers", "percent": 100, "generate": 30, "limit": 1}))]
-#[serde(rename_all = "camelCase")]
-struct DiscountBody<'a> {
-    /// Up to 60 characters. Buyers see it.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    name: Raw<'a>,
-    /// It comes off each ticket. Above 0 and at most 100, with up to three decimals.
-    #[schema(value_type = Option<Amount>)]
-    percent: Raw<'a>,
-    /// It comes off each ticket, in shows that sell in `currency`.
-    #[schema(value_type = Option<Amount>)]
-    amount: Raw<'a>,
-    #[schema(value_type = Option<CurrencyCode>)]
-    currency: Raw<'a>,
-    /// 1 to 1,000. Letter case, accents and surrounding spaces are ignored.
-    #[schema(value_type = Option<Vec<String>>)]
-    codes: Raw<'a>,
-    /// The number of random codes.
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 1000)]
-    generate: Raw<'a>,
-    /// The most tickets that are locked or sold with each code, over all dates.
-    #[schema(value_type = Option<u32>)]
-    limit: Raw<'a>,
-    /// Its codes can be used before then.
-    #[schema(value_type = Option<Time>)]
-    until: Raw<'a>,
-    /// Without it, the discount is for all of the organiser's shows.
-    #[schema(value_type = Option<EntityId>)]
-    production_id: Raw<'a>,
-    /// The names of the categories that it is for. Without any, it is for all.
-    #[schema(value_type = Option<Vec<String>>)]
-    categories: Raw<'a>,
-}
-
-impl Members for DiscountBody<'_> {}
-
-/// The new limit or end of a discount. `null` removes one.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = DiscountChange, example = json!({"limit": 2}))]
-struct ChangeBody<'a> {
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>)]
-    limit: Raw<'a>,
-    /// A time that has passed ends the discount.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    until: Raw<'a>,
-}
-
-impl Members for ChangeBody<'_> {}
-
-fn read_limit(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<u32> {
-    raw.and_then(|_| errors.number(raw, "limit", 0..=u32::MAX))
-}
-
-fn random_code() -> Secret {
-    let character = |_| char::from(ALPHABET[rand::random_range(0..ALPHABET.len())]);
-    (0..RANDOM_CODE_CHARS).map(character).collect::<String>().as_str().into()
-}
-
-impl DiscountBody<'_> {
-    fn reduction(&self, errors: &mut FieldErrors) -> Option<Reduction> {
-        if self.percent.is_some() == self.amount.is_some() {
-            let code = if self.percent.is_some() { "ambiguous" } else { "required" };
-            errors.add("percent", code, "Give either a percentage or an amount");
-            return None;
-        }
-        if self.percent.is_some() {
-            let rate = fields::scalar(self.percent).and_then(|text| text.parse::<TaxRate>().ok());
-            let rate = errors.require(rate, "percent", "Must be a percentage such as 20 or 12.5")?;
-            return Some(Reduction::Percent { thousandths: rate.0 });
-        }
-        let currency = fields::text(self.currency).and_then(|code| code.parse::<Currency>().ok());
-        let currency = errors.require(currency, "currency", "Currency must be an ISO 4217 code such as USD")?;
-        let minor = fields::decimal(self.amount).and_then(|it| it.to_minor(currency).ok()).filter(|minor| *minor > 0);
-        let minor = errors.require(minor, "amount", "Must be an amount above 0, such as 10.50")?;
-        Some(Reduction::Amount { minor, currency })
-    }
-
-    fn codes(&self, errors: &mut FieldErrors) -> Option<Vec<Secret>> {
-        if self.codes.is_some() == self.generate.is_some() {
-            let code = if self.codes.is_some() { "ambiguous" } else { "required" };
-            errors.add("codes", code, "Give either your own codes or a number of random ones");
-            return None;
-        }
-        if self.generate.is_some() {
-            let count = errors.number(self.generate, "generate", 1..=CODES_PER_DISCOUNT_MAX as u32)?;
-            return Some((0..count).map(|_| random_code()).collect());
-        }
-        let sent = fields::array(self.codes, CODES_PER_DISCOUNT_MAX);
-        let codes =
-            sent.and_then(|all| all.into_iter().map(|raw| Some(fields::text(Some(raw))?.trim().into())).collect());
-        errors.require(codes, "codes", "Must be a list of 1 to 1,000 strings")
-    }
-
-    fn read(&self) -> Result<(Discount, Vec<Secret>), ApiError> {
-        let mut errors = FieldErrors::default();
-        let name = errors.line(self.name, "name", DISCOUNT_NAME_CHARS_MAX);
-        let (reduction, codes) = (self.reduction(&mut errors), self.codes(&mut errors));
-        let read_names = |raw| lines(raw, CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX);
-        let categories = errors.optional(self.categories, read_names, "categories", "Must be names of categories");
-        let (limit, until_ms) = (read_limit(self.limit, &mut errors), errors.time_ms(self.until, "until", None));
-        let production = errors.optional(self.production_id, fields::id, "productionId", "Must be a production's id");
-        let ((name, reduction), codes) = errors.settle(name.zip(reduction).zip(codes))?;
-        let (categories, tagged) = (categories.unwrap_or_default(), Default::default());
-        Ok((Discount { name, reduction, limit, until_ms, production, categories, tagged }, codes))
-    }
-}
 
 fn view(id: DiscountId, discount: Discount, codes: Vec<DiscountCode>) -> DiscountView {
     let (percent, amount, currency) = match discount.reduction {
@@ -168,7 +45,9 @@ fn view(id: DiscountId, discount: Discount, codes: Vec<DiscountCode>) -> Discoun
         until: discount.until_ms.map(rfc3339),
         production_id: discount.production,
         categories: discount.categories,
-        codes: codes.map(|row| CodeView { code: String::from(&*row.code), taken: row.taken }).collect(),
+        codes: codes
+            .map(|row| CodeView { code: String::from(&*row.code), taken: row.taken, ended: row.tagged.ended.is_some() })
+            .collect(),
     }
 }
 
@@ -288,14 +167,15 @@ pub async fn show_discount(
     respond(StatusCode::OK, app.read(freshness, |state| find(state, organiser, id)).await?)
 }
 
-/// `PATCH /api/organisers/me/discounts/:id`: changes a discount's limit or end. Locked orders keep their prices.
-/// Requires cluster version 10.
+/// `PATCH /api/organisers/me/discounts/:id`: changes the fields that are sent. Tickets that are locked or sold keep their
+/// prices. Requires cluster version 10 for the limit and the end, and 11 for the others.
 #[utoipa::path(
     patch, path = "/api/organisers/me/discounts/{id}", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam), request_body = ChangeBody,
     responses(
         (status = 200, description = "The discount", body = DiscountView),
-        (status = 409, description = "A code has more tickets than the limit", body = Problem),
+        (status = 404, description = "There is no such discount or production", body = Problem),
+        (status = 409, description = "A code has more tickets than the limit, or the cluster's version is too low", body = Problem),
     )
 )]
 pub async fn change_discount(
@@ -305,14 +185,83 @@ pub async fn change_discount(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (body, mut errors) = (body.without_read_only::<ChangeBody, DiscountView>(), FieldErrors::default());
+    let body = body.without_read_only::<ChangeBody, DiscountView>();
     let sent = body.parse_known::<ChangeBody>()?;
-    let change = DiscountChange {
-        limit: changed(sent.limit, |raw| read_limit(raw, &mut errors)),
-        until_ms: changed(sent.until, |raw| errors.time_ms(raw, "until", None)),
-    };
-    let (discount, change) = (path_id(&id, "id")?, errors.settle(Some(change))?);
-    let command = Command::ChangeDiscount { discount, change, tagged: Default::default() };
+    let id = path_id(&id, "id")?;
+    let organiser = organiser(&app, &caller, Consistency::Linearizable).await?;
+    let seen = app.read(Consistency::Linearizable, |state| query::discount(state, organiser, id)).await?;
+    let stored = seen.value.ok_or_else(|| ApiError::not_found("discount_not_found").log_index(seen.index))?;
+    let (change, mut tagged) = sent.read(&stored)?;
+    if !versions::has_discount_edits(seen.version) {
+        tagged = without_unchanged(tagged, &stored);
+    }
+    let command = Command::ChangeDiscount { discount: id, change, tagged };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    saved(&app, &caller, StatusCode::OK, &done).await
+}
+
+/// Leaves out the values that a discount has already, so that a cluster at version 10 takes it back whole.
+fn without_unchanged(tagged: DiscountFields, stored: &Discount) -> DiscountFields {
+    DiscountFields {
+        name: tagged.name.filter(|name| *name != stored.name),
+        reduction: tagged.reduction.filter(|reduction| *reduction != stored.reduction),
+        production: tagged.production.filter(|production| *production != stored.production),
+        categories: tagged.categories.filter(|categories| *categories != stored.categories),
+        ..tagged
+    }
+}
+
+fn change_of_codes(discount: DiscountId, codes: CodeChange) -> Command {
+    let tagged = DiscountFields { codes: Some(codes), ..DiscountFields::default() };
+    Command::ChangeDiscount { discount, change: DiscountChange::default(), tagged }
+}
+
+/// `POST /api/organisers/me/discounts/:id/codes`: adds codes to a discount, all or none. Requires cluster version 11.
+#[utoipa::path(
+    post, path = "/api/organisers/me/discounts/{id}/codes", tag = "organisers", security(("session" = [])),
+    params(IdempotencyParam), request_body = NewCodesBody,
+    responses(
+        (status = 200, description = "The discount", body = DiscountView),
+        (status = 409, description = "The organiser has one of the codes, or would have too many", body = Problem),
+    )
+)]
+pub async fn add_discount_codes(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let codes = body.parse_known::<NewCodesBody>()?.read()?;
+    let id: DiscountId = path_id(&id, "id")?;
+    limited.bulk_rows(&app, &caller, codes.len()).await?;
+    let covered = |body: &[u8]| [b"codes", &id.as_bytes()[..], body].concat();
+    let request = idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?;
+    let command = change_of_codes(id, CodeChange::Add(codes));
+    let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
+    saved(&app, &caller, StatusCode::OK, &done).await
+}
+
+/// `POST /api/organisers/me/discounts/:id/codes/end`: ends some codes of a discount, all or none. Tickets that are locked
+/// or sold keep their prices. Requires cluster version 11.
+#[utoipa::path(
+    post, path = "/api/organisers/me/discounts/{id}/codes/end", tag = "organisers", security(("session" = [])),
+    params(IdempotencyParam), request_body = EndedCodesBody,
+    responses(
+        (status = 200, description = "The discount", body = DiscountView),
+        (status = 409, description = "The cluster's version is below 11", body = Problem),
+    )
+)]
+pub async fn end_discount_codes(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let codes = body.parse_known::<EndedCodesBody>()?.read()?;
+    let command = change_of_codes(path_id(&id, "id")?, CodeChange::End(codes));
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     saved(&app, &caller, StatusCode::OK, &done).await
 }

@@ -2,6 +2,7 @@
 //!
 //! `me` is the organiser for whom the caller works: their own account, unless they have joined a staff.
 
+mod discount_bodies;
 mod discounts;
 mod feed;
 pub mod links;
@@ -35,7 +36,11 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(discounts::show_discount), Need::Sell, Load::Exempt)
         .errors(&["discount_not_found"])
         .route(routes!(discounts::change_discount), Need::Sell, Load::Exempt)
-        .errors(&["discount_not_found limit_too_low"])
+        .errors(&["discount_not_found limit_too_low production_not_found production_not_yours shows_not_ready"])
+        .route(routes!(discounts::add_discount_codes), Need::Sell, Load::Exempt)
+        .errors(&["code_exists discount_not_found too_many_codes"])
+        .route(routes!(discounts::end_discount_codes), Need::Sell, Load::Exempt)
+        .errors(&["discount_not_found"])
         .route(routes!(feed::own_events), Need::Sell, Load::Exempt)
         .errors(&["cursor_expired"])
         .route(routes!(staff::list_staff), Need::SignIn, Load::Exempt)

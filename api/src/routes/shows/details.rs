@@ -10,7 +10,9 @@ use holdfast_ledger::query::{self, KnownCode};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode, header};
+use serde::Deserialize;
 use serde_json::value::{RawValue, to_raw_value};
+use utoipa::IntoParams;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::body::ShowBody;
@@ -26,6 +28,7 @@ use crate::extract::{Fresh, Limited, PathText, QueryOf, ReadQuery, idempotency};
 use crate::model::discounts::ShowDiscountView;
 use crate::model::shows::ShowView;
 use crate::routes::price_codes::{Audience, CodeQuery, discount_in};
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked};
@@ -84,6 +87,29 @@ impl Detailed {
         Ok(Detailed { known: discount_in(state, (&self.stocked.show, &self.categories), code)?, ..self })
     }
 
+    /// Takes the tickets that the buyer's next order replaces out of the counts of prices and of their code.
+    fn without_replaced(mut self, state: &Ledger, buyer: Option<&Caller>) -> Result<Detailed, StoreError> {
+        let Some(buyer) = buyer.filter(|_| versions::has_replaced_orders(state.meta().version)) else {
+            return Ok(self);
+        };
+        let show = &self.stocked.show;
+        let tickets = query::tickets_to_replace(state, buyer.signed_in.user, show)?;
+        if tickets.is_empty() {
+            return Ok(self);
+        }
+        for (id, category) in &mut self.categories {
+            let own = tickets.iter().filter(|ticket| ticket.allocation.is_some_and(|it| it.category == *id));
+            for price in &mut category.prices {
+                price.taken -= own.clone().filter(|ticket| ticket.price_id == Some(price.id)).count() as u32;
+            }
+        }
+        if let Some(known) = &mut self.known {
+            known.taken -= tickets.iter().filter(|ticket| ticket.tagged.discount == Some(known.id)).count() as u32;
+        }
+        self.stocked.availability = query::availability_of_categories(state, show, &self.categories, self.now_ms)?;
+        Ok(self)
+    }
+
     /// Returns the show as its reader sees it, who has given `code`.
     pub fn view(&self, code: Option<&str>) -> ShowView<'_> {
         let mut view = ShowView::new(&self.stocked);
@@ -130,9 +156,20 @@ impl Detailed {
     }
 }
 
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct ShowQuery {
+    /// Also returns the prices and categories that have this code, or its discount. Wrong codes are limited by address,
+    /// unless the caller may list the organiser's codes.
+    code: Option<String>,
+    /// `true`: returns the prices for an order with `replace`. The caller's unpaid orders that it would replace then count
+    /// against no limit of a price or a code.
+    replace: Option<bool>,
+}
+
 /// `GET /api/shows/:id`: returns one show, with its categories and exact numbers of tickets.
 #[utoipa::path(
-    get, path = "/api/shows/{id}", tag = "shows", security((), ("session" = [])), params(CodeQuery, ReadQuery, IfNoneMatchParam),
+    get, path = "/api/shows/{id}", tag = "shows", security((), ("session" = [])), params(ShowQuery, ReadQuery, IfNoneMatchParam),
     responses((status = 200, description = "The show", body = ShowView), (status = 304, description = "Not modified"))
 )]
 pub async fn show(
@@ -142,13 +179,15 @@ pub async fn show(
     headers: HeaderMap,
     Fresh(freshness): Fresh,
     limited: Limited,
-    QueryOf(given): QueryOf<CodeQuery>,
+    QueryOf(given): QueryOf<ShowQuery>,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
-    let code = given.checked(&app, identity.caller(), limited, id).await?;
+    let query = CodeQuery { code: given.code };
+    let code = query.checked(&app, identity.caller(), limited, id).await?;
+    let buyer = identity.caller().filter(|_| given.replace == Some(true));
     let find = |state: &Ledger| {
-        let detailed = Detailed::read(&app, state, id, identity.caller())?;
-        detailed.map(|detailed| Ok((detailed.related(state)?, detailed.with_code(state, code)?))).transpose()
+        let Some(detailed) = Detailed::read(&app, state, id, identity.caller())? else { return Ok(None) };
+        Ok(Some((detailed.related(state)?, detailed.with_code(state, code)?.without_replaced(state, buyer)?)))
     };
     let seen = found(app.read(freshness, find).await?)?;
     let ((other_dates, resale_offers), detailed) = seen.value;

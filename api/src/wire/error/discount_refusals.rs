@@ -12,9 +12,10 @@ pub(super) fn status_and_message(refusal: &DiscountRefusal) -> (StatusCode, &'st
         DiscountRefusal::InvalidPercent => (invalid, "The percentage must be above 0 and at most 100"),
         DiscountRefusal::InvalidCodes => (invalid, "A discount has 1 to 1,000 codes"),
         DiscountRefusal::InvalidCode { .. } => (invalid, "A code is blank or too long, or has hidden characters"),
+        DiscountRefusal::UnknownCode { .. } => (invalid, "The discount has no such code"),
         DiscountRefusal::InvalidUntil => (invalid, "The end is too far ahead"),
         DiscountRefusal::CodeExists { .. } => {
-            (conflict, "You already have this code; it is free again if its discount has ended and no ticket has it")
+            (conflict, "You already have this code; it is free again if it has ended and no ticket has it")
         }
         DiscountRefusal::LimitTooLow { .. } => (conflict, "The limit is below the tickets held and sold with a code"),
         DiscountRefusal::TotalTooSmall { .. } => {
@@ -28,7 +29,9 @@ pub(super) fn field(refusal: &DiscountRefusal) -> Option<Cow<'static, str>> {
         DiscountRefusal::NotFound => return None,
         DiscountRefusal::InvalidPercent => "percent".into(),
         DiscountRefusal::InvalidCodes => "codes".into(),
-        DiscountRefusal::InvalidCode { at } | DiscountRefusal::CodeExists { at } => format!("codes[{at}]").into(),
+        DiscountRefusal::InvalidCode { at }
+        | DiscountRefusal::CodeExists { at }
+        | DiscountRefusal::UnknownCode { at } => format!("codes[{at}]").into(),
         DiscountRefusal::InvalidUntil => "until".into(),
         DiscountRefusal::LimitTooLow { .. } => "limit".into(),
         DiscountRefusal::TotalTooSmall { .. } => "code".into(),

@@ -8,6 +8,8 @@ use holdfast_testkit::shows::{Show, each, rejected, segment};
 use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
+use crate::box_office::hire;
+
 const DISCOUNTS: &str = "/api/organisers/me/discounts";
 
 /// Publishes a show with standing tickets at $40, and gives its organiser a discount of 25 % with the code `Owl`.
@@ -162,6 +164,107 @@ async fn discounts_wait_for_version_10() {
     let issue = json!({"quantity": 1, "method": "cash", "code": "owl"});
     assert_eq!(show.send("POST", "/issue", issue).await.code(), "version_too_low");
     node.shutdown().await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_discount_is_corrected_and_its_tickets_keep_their_price() {
+    let (mut show, discount) = show_with_discount(9).await;
+    let mut buyer = Client::new().await;
+    let one = json!({"quantity": 1, "code": "owl"});
+    let first = show.order(&buyer, one.clone()).await.is(201).id();
+    for (change, total) in [
+        (json!({"name": "Members", "percent": 5}), 38),
+        (json!({"amount": 4, "currency": "USD"}), 36),
+        (json!({"amount": 3}), 37),
+        (json!({"categories": ["Balcony"]}), 40),
+    ] {
+        show.organiser.send("PATCH", &discount, Some(change)).await.is(200);
+        assert_eq!(show.order(&Client::new().await, one.clone()).await.is(201).body["total"], total);
+    }
+    let kept = buyer.get(&format!("/api/orders/{first}")).await.body;
+    assert_eq!(json!([kept["total"], kept["tickets"][0]["discount"]]), json!([30, "Friends"]));
+    for (change, status, code, field) in [
+        (json!({"percent": 101}), 400, "invalid", "percent"),
+        (json!({"percent": 5, "amount": 5}), 400, "ambiguous", "percent"),
+        (json!({"currency": "EUR"}), 400, "invalid", "currency"),
+        (json!({"productionId": NO_SUCH_ID}), 404, "production_not_found", "productionId"),
+    ] {
+        rejected(&show.organiser.send("PATCH", &discount, Some(change)).await, status, code, Some(field));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_discount_of_a_deleted_draft_is_sent_back_whole_at_every_version() {
+    for (version, status_of_change) in [(10, 409), (11, 200)] {
+        let (node, url) = at_version(version).await;
+        let mut organiser = Client::signed_up(&url).await;
+        let draft = Show::draft(&organiser, json!({})).await;
+        let production = organiser.get(&draft.path("")).await.body["productionId"].clone();
+        let new = json!({
+            "name": "Gala", "amount": "2.50", "currency": "EUR", "generate": 1, "productionId": production,
+            "categories": ["Floor"],
+        });
+        let created = organiser.post(DISCOUNTS, new).await.is(201);
+        organiser.delete(&draft.path("")).await.is(204);
+        let mut whole = created.body.clone();
+        whole["limit"] = json!(3);
+        let path = created.header("location");
+        assert_eq!(organiser.send("PATCH", path, Some(whole.clone())).await.is(200).body, whole);
+        whole["amount"] = json!(3);
+        organiser.send("PATCH", path, Some(whole)).await.is(status_of_change);
+        node.shutdown().await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn codes_are_added_once_and_one_is_ended() {
+    let (mut show, discount) = show_with_discount(9).await;
+    let (add, end) = (format!("{discount}/codes"), format!("{discount}/codes/end"));
+    let mut keyed = show.organiser.with("idempotency-key", "more");
+    let added = keyed.post(&add, json!({"generate": 2})).await.is(200).body;
+    assert_eq!(keyed.post(&add, json!({"generate": 2})).await.is(200).body, added);
+    rejected(&show.organiser.post(&add, json!({"codes": ["lark", "owl"]})).await, 409, "code_exists", Some("codes[1]"));
+    rejected(&show.organiser.post(&end, json!({"codes": ["owl", "lark"]})).await, 400, "invalid", Some("codes[1]"));
+    let ended = show.organiser.post(&end, json!({"codes": ["owl"]})).await.is(200).body;
+    assert_eq!(json!(each(&ended["codes"], "ended")), json!([true, null, null]));
+    let mut buyer = Client::new().await;
+    assert_eq!(buyer.get(&show.path("?code=owl")).await.body["discount"]["closed"], "ended");
+    let order = json!({"quantity": 1, "code": added["codes"][2]["code"]});
+    assert_eq!(show.order(&buyer, order).await.is(201).body["total"], 30);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_show_for_a_replacing_order_counts_only_the_tickets_that_stay() {
+    let (mut show, _) = show_with_discount(2).await;
+    let prices = json!([{"name": "Early", "price": 30, "limit": 2}]);
+    let pass = show.category(json!({"name": "Pass", "price": 50, "capacity": 9, "prices": prices})).await;
+    let mut buyer = Client::new().await;
+    let order = show.order(&buyer, json!({"quantity": 2, "categoryId": pass, "code": "owl"})).await.is(201).id();
+    let read = async |client: &mut Client, query: &str| {
+        let seen = client.get(&show.path(query)).await.is(200).body;
+        json!([seen["discount"]["left"], seen["categories"][1]["currentPrice"]["price"], seen["lowestPrice"]])
+    };
+    let (replacing, used_up) = ("?code=owl&replace=true", json!([0, 50, 40]));
+    assert_eq!(read(&mut buyer, replacing).await, json!([2, 30, 30]));
+    assert_eq!(read(&mut buyer, "?code=owl").await, used_up);
+    assert_eq!(read(&mut Client::new().await, replacing).await, used_up);
+    buyer.post("/api/payments", json!({"orderId": order, "token": "tok_visa"})).await.is(201);
+    assert_eq!(read(&mut buyer, replacing).await, used_up);
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_staff_who_may_list_codes_get_that_of_a_ticket() {
+    let (mut show, _) = show_with_discount(9).await;
+    let mut buyer = Client::new().await;
+    let order = show.order(&buyer, json!({"quantity": 1, "code": "owl"})).await.is(201).id();
+    capture(&mut buyer, &order).await;
+    assert!(!buyer.get(&format!("/api/orders/{order}")).await.is(200).text.contains("Owl"));
+    let (cashier, _) = hire(&mut show, "box_office").await;
+    for (mut reader, code) in [(show.organiser.clone(), json!("Owl")), (cashier, Value::Null)] {
+        let seen = reader.get(&show.path(&format!("/orders/{order}"))).await.is(200).body;
+        assert_eq!(seen["tickets"][0]["discountCode"], code);
+        assert_eq!(reader.get(&show.path("/guests")).await.is(200).body[0]["discountCode"], code);
+    }
 }
 
 #[tokio::test(start_paused = true)]

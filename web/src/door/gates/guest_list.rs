@@ -25,6 +25,8 @@ const ROWS: &str = "50";
 /// The columns before those of the show's questions.
 const COLUMNS: [&str; 10] =
     ["email", "order", "title", "section", "row", "seat", "status", "admitted_at", "gate", "name"];
+/// The column after them.
+const LAST_COLUMN: &str = "discount_code";
 /// It makes spreadsheets read the file as UTF-8.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
@@ -137,7 +139,9 @@ fn head(questions: &[QuestionView]) -> io::Result<Vec<u8>> {
         (label, _) => guard_formula(label).into_owned(),
     };
     let mut writer = writer(BYTE_ORDER_MARK);
-    writer.write_record(COLUMNS.map(String::from).into_iter().chain(questions.iter().map(label)))?;
+    writer.write_record(
+        COLUMNS.map(String::from).into_iter().chain(questions.iter().map(label)).chain([LAST_COLUMN.into()]),
+    )?;
     writer.into_inner().map_err(|error| error.into_error())
 }
 
@@ -175,7 +179,8 @@ async fn next_rows(
             text(guest.gate.as_deref()),
             text(guest.name.as_deref()),
         ];
-        writer.write_record(cells.into_iter().chain(questions.iter().map(answer)))?;
+        let code = text(guest.discount_code.as_deref());
+        writer.write_record(cells.into_iter().chain(questions.iter().map(answer)).chain([code]))?;
     }
     Ok((writer.into_inner().map_err(|error| error.into_error())?, response.next_cursor()))
 }

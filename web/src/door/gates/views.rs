@@ -117,6 +117,7 @@ pub struct DoorTicket {
     pub admitted_at: Option<Moment>,
     pub gate: Option<String>,
     pub email: Option<String>,
+    pub discount_code: Option<String>,
     reason: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! The discounts that are valid for a show: their uses, their links, and the form for a new one.
+//! An organiser's discounts, beginning with those that are valid for a show: their uses, their links and their forms.
 
 use askama::Template;
 use axum::extract::Path;
@@ -8,10 +8,9 @@ use holdfast_intake::moment;
 use holdfast_intake::text::guard_formula;
 use holdfast_ledger::identity::normalised;
 use http::{Uri, header};
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::category::{price_in, quantity_in};
-use super::price_rows::zone_of;
+use super::discount_form::{self, DiscountForm};
 use super::show::own;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
@@ -20,7 +19,6 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{AmountExt, Grouped};
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::time_field;
 use crate::ui::views::{Show, in_one_line};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -70,11 +68,19 @@ fn is_for(discount: &DiscountView, show: &Show) -> bool {
 
 impl DiscountsPage {
     async fn read(visit: &Visit, show: Show, open: Option<String>) -> Result<DiscountsPage, PageError> {
-        let (mut discounts, is_whole) = visit.api.rows::<DiscountView>(API, &[], PAGES_MAX).await?;
-        discounts.retain(|discount| is_for(discount, &show));
-        let open = open.or(discounts.is_empty().then(String::new));
+        let (discounts, is_whole) = visit.api.rows::<DiscountView>(API, &[], PAGES_MAX).await?;
+        let open = open.or((!discounts.iter().any(|discount| is_for(discount, &show))).then(String::new));
         let (chrome, form_state) = (Chrome::new(visit, "sell"), FormState::default());
         Ok(DiscountsPage { chrome, show, discounts, is_whole, open, form_state, notice: "", key: fresh_key() })
+    }
+
+    /// Returns the discounts that are valid for the show, or the others.
+    fn listed(&self, is_valid_here: bool) -> Vec<&DiscountView> {
+        self.discounts.iter().filter(|discount| self.is_here(discount) == is_valid_here).collect()
+    }
+
+    fn is_here(&self, discount: &DiscountView) -> bool {
+        is_for(discount, &self.show)
     }
 
     fn is_open(&self, id: &str) -> bool {
@@ -89,9 +95,9 @@ impl DiscountsPage {
     fn summary(&self, discount: &DiscountView) -> String {
         let counted =
             |count: u32, what: &str| format!("{} {what}{}", count.grouped(), if count == 1 { "" } else { "s" });
-        let off = match (&discount.percent, &discount.amount) {
+        let off = match (&discount.percent, discount.amount.zip(discount.currency)) {
             (Some(percent), _) => format!("{percent}\u{a0}%"),
-            (None, amount) => amount.map(|amount| amount.shown(&self.show.currency)).unwrap_or_default(),
+            (None, amount) => amount.map(|(amount, currency)| amount.shown(currency.code())).unwrap_or_default(),
         };
         in_one_line(&[
             format!("{off} off"),
@@ -101,12 +107,44 @@ impl DiscountsPage {
     }
 
     fn scope(&self, discount: &DiscountView) -> String {
-        let events = if discount.production_id.is_some() { "all dates of this event" } else { "all your events" };
+        let events = match (discount.production_id, self.other_production(discount)) {
+            (None, _) => "all your events",
+            (Some(_), None) => "all dates of this event",
+            (Some(_), Some(_)) => "another event, or one that you have deleted",
+        };
         match discount.categories.as_slice() {
             [] => format!("For {events}."),
-            names if self.has_category_among(names) => format!("For {events}, only in: {}.", names.join(", ")),
+            names if self.has_category_among(names) || !self.is_here(discount) => {
+                format!("For {events}, only in: {}.", names.join(", "))
+            }
             names => format!("For {events}, only in: {}. This event has no such category.", names.join(", ")),
         }
+    }
+
+    /// Returns the id of a discount's production, unless that is the show's.
+    fn other_production(&self, discount: &DiscountView) -> Option<String> {
+        discount.production_id.map(|id| id.to_string()).filter(|id| Some(id) != self.show.production_id.as_ref())
+    }
+
+    /// Returns the currency of a discount's amount, unless that is the show's.
+    fn other_currency(&self, discount: &DiscountView) -> Option<String> {
+        discount.currency.map(|currency| currency.to_string()).filter(|code| *code != self.show.currency)
+    }
+
+    /// Returns the names of the show's categories, and the further ones that the discount with `id` lists.
+    fn category_names(&self, id: &str) -> Vec<&str> {
+        let mut names: Vec<&str> = self.show.categories.iter().map(|category| category.name.as_str()).collect();
+        for name in self.saved(id).into_iter().flat_map(|saved| &saved.categories) {
+            if !names.contains(&name.as_str()) {
+                names.push(name);
+            }
+        }
+        names
+    }
+
+    fn saved(&self, id: &str) -> Option<&DiscountView> {
+        let id = id.parse().ok()?;
+        self.discounts.iter().find(|discount| discount.id == id)
     }
 
     fn has_category_among(&self, names: &[String]) -> bool {
@@ -120,87 +158,34 @@ impl DiscountsPage {
         format!("{}?code={}", self.show.path(), encoded(&code.code))
     }
 
-    /// Returns the form of a discount, whose fields end with its id, or of a new one for the empty id.
-    fn form_of(&self, id: &str) -> FormState {
-        let saved = self.discounts.iter().find(|discount| discount.id.to_string() == id);
-        match saved {
-            _ if self.is_open(id) && self.form_state.is_refused() => self.form_state.clone(),
-            None => FormState::default(),
-            Some(saved) => {
-                let limit = saved.limit.map(|limit| limit.to_string()).unwrap_or_default();
-                let until = saved.until.and_then(|until| zone_of(&self.show).field(until.ms()?)).unwrap_or_default();
-                FormState::of(&[(&format!("limit{id}"), &limit), (&format!("until{id}"), &until)])
-            }
+    /// Returns the form of a discount that has the field `first`. The empty id is that of a new discount.
+    fn form_of(&self, id: &str, first: &str) -> FormState {
+        if self.is_open(id) && self.form_state.all(&format!("{first}{id}")).next().is_some() {
+            return self.form_state.clone();
         }
+        self.saved(id).map(|saved| discount_form::of_saved(saved, &self.show)).unwrap_or_default()
     }
 
     fn alerts(&self) -> Vec<&str> {
-        let id = self.open.as_deref().unwrap_or_default();
-        self.form_state.errors_beside(&[
-            "name",
-            "off",
-            "codes",
-            "generate",
-            &format!("limit{id}"),
-            &format!("until{id}"),
-        ])
+        let fields = discount_form::FIELDS.map(|name| format!("{name}{}", self.open.as_deref().unwrap_or_default()));
+        self.form_state.errors_beside(&fields.each_ref().map(String::as_str))
     }
 }
 
-/// Returns `limit` and `until` from the fields that end with `id`.
-fn rules(form: &Form, show: &Show, id: &str, saved_ms: Option<u64>) -> Result<Value, PageError> {
-    let field = format!("limit{id}");
-    let limit = (!form.get(&field).is_empty()).then(|| quantity_in(form, &field)).transpose()?;
-    let until = time_field::read(form, &format!("until{id}"), Some(&zone_of(show)), saved_ms)?;
-    Ok(json!({ "limit": limit, "until": until.and_then(moment::rfc3339) }))
-}
-
-fn typed_codes(form: &Form) -> Vec<&str> {
-    form.get("codes").split(['\n', ',', ';']).map(str::trim).filter(|code| !code.is_empty()).collect()
-}
-
-fn new_discount(form: &Form, show: &Show) -> Result<Value, PageError> {
-    let mut body = rules(form, show, "", None)?;
-    body["name"] = form.get("name").into();
-    if form.get("unit") == "amount" {
-        body["amount"] = price_in(form, "off", show.currency.parse().map_err(|_| PageError::ours())?)?.plain().into();
-        body["currency"] = show.currency.as_str().into();
-    } else {
-        body["percent"] = form.get("off").into();
-    }
-    body["codes"] = json!(Some(typed_codes(form)).filter(|codes| !codes.is_empty()));
-    body["generate"] = json!(Some(form.get("generate")).filter(|count| !count.is_empty()));
-    body["productionId"] = json!(show.production_id.as_ref().filter(|_| form.get("everywhere").is_empty()));
-    body["categories"] = form.form_state().all("categories").collect();
-    Ok(body)
-}
-
-/// Leads to the saved discount, or shows the form of the one with `id` again.
+/// Leads to the saved discount, or shows its form again.
 async fn respond(
     visit: &Visit,
     show: Show,
-    (form, id): (&Form, &str),
+    form: DiscountForm<'_>,
     saved: Result<DiscountView, PageError>,
 ) -> Result<Response, PageError> {
-    let mut error = match saved {
+    let error = match saved {
         Ok(discount) => return Ok(go(&format!("/sell{}/discounts?saved={}", show.path(), discount.id))),
         Err(error) if error.is_correctable() => error,
         Err(error) => return Err(error),
     };
-    for it in &mut error.field_errors {
-        let at = it.field.strip_prefix("codes[").and_then(|rest| rest.trim_end_matches(']').parse::<usize>().ok());
-        if let Some(code) = at.and_then(|at| typed_codes(form).get(at).copied()) {
-            it.message = format!("“{code}”: {}", it.message);
-        }
-        it.field = match it.field.as_str() {
-            "percent" | "amount" => "off".into(),
-            field @ ("limit" | "until") => format!("{field}{id}"),
-            _ if at.is_some() => "codes".into(),
-            field => field.into(),
-        };
-    }
-    let shown = DiscountsPage::read(visit, show, Some(id.into())).await?;
-    page(error.status, &DiscountsPage { form_state: form.refused(&error), ..shown })
+    let shown = DiscountsPage::read(visit, show, Some(form.id.into())).await?;
+    page(error.status, &DiscountsPage { form_state: form.rejected(error), ..shown })
 }
 
 /// `GET /sell/shows/{id}/discounts`
@@ -213,27 +198,32 @@ async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response
 /// `POST /sell/shows/{id}/discounts`
 async fn create(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let show = own_show(&visit, &id).await?;
-    let saved = match new_discount(&form, &show) {
+    let sent = DiscountForm { form: &form, id: "" };
+    let saved = match sent.new_discount(&show) {
         Ok(body) => visit.api.post(API, body).once(form.get("key")).json().await,
         Err(error) => Err(error),
     };
-    respond(&visit, show, (&form, ""), saved).await
+    respond(&visit, show, sent, saved).await
 }
 
 /// `POST /sell/shows/{id}/discounts/{discount}`
 async fn change(visit: Visit, Path((show, id)): Path<(String, String)>, form: Form) -> Result<Response, PageError> {
     let (show, path) = (own_show(&visit, &show).await?, format!("{API}/{}", encoded(&id)));
     let discount: DiscountView = visit.api.get(path.clone()).json().await?;
-    let body = match form.get("do") {
+    let sent = DiscountForm { form: &form, id: &id };
+    let key = form.key_for(&["codes", "generate"]);
+    let request = match form.get("do") {
         // The ledger's clock may be a little behind this node's.
-        "end" => Ok(json!({ "until": moment::rfc3339(visit.now_ms().saturating_sub(60_000)) })),
-        _ => rules(&form, &show, &id, discount.until.and_then(|until| until.ms())),
+        "end" => Ok(visit.api.patch(path, json!({ "until": moment::rfc3339(visit.now_ms().saturating_sub(60_000)) }))),
+        "add-codes" => Ok(visit.api.post(path + "/codes", sent.codes()).once(&key)),
+        "end-codes" => Ok(visit.api.post(path + "/codes/end", sent.codes())),
+        _ => sent.change(&show, &discount).map(|body| visit.api.patch(path, body)),
     };
-    let saved = match body {
-        Ok(body) => visit.api.patch(path, body).json().await,
+    let saved = match request {
+        Ok(request) => request.json().await,
         Err(error) => Err(error),
     };
-    respond(&visit, show, (&form, &id), saved).await
+    respond(&visit, show, sent, saved).await
 }
 
 /// The rows of a discount's file. It has the address of the show's page.
@@ -243,8 +233,9 @@ impl CsvRows for Links {
     type Item = CodeView;
     const COLUMNS: &'static [&'static str] = &["code", "link", "tickets"];
 
-    fn rows(&mut self, CodeView { code, taken }: &CodeView) -> Vec<Vec<String>> {
-        vec![vec![guard_formula(code).into_owned(), format!("{}?code={}", self.0, encoded(code)), taken.to_string()]]
+    fn rows(&mut self, CodeView { code, taken, ended }: &CodeView) -> Vec<Vec<String>> {
+        let link = if *ended { String::new() } else { format!("{}?code={}", self.0, encoded(code)) };
+        vec![vec![guard_formula(code).into_owned(), link, taken.to_string()]]
     }
 }
 

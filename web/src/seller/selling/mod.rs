@@ -7,6 +7,7 @@ mod chart;
 mod deadline;
 mod default_names;
 pub mod details;
+mod discount_form;
 mod discounts;
 mod edit_show;
 mod event;

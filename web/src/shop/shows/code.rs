@@ -2,6 +2,8 @@
 //!
 //! A code comes from a link, or from the field on the show's page. A cookie for the show's pages keeps a valid one, so it
 //! outlives the seat map, a sign-in and the waiting room. The links to other dates carry it.
+//!
+//! An order on these pages replaces the buyer's unpaid one, so that one counts against no limit of a price or a code.
 
 use std::sync::Arc;
 
@@ -12,7 +14,7 @@ use holdfast_ledger::entities::Permission;
 use http::{HeaderValue, StatusCode, Uri};
 use percent_encoding::percent_decode_str;
 
-use crate::client::api::{encoded, read_or_stale};
+use crate::client::api::{encoded, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::money::AmountExt;
 use crate::ui::views::{Category, Closed, NamedPrice, Show};
@@ -20,6 +22,8 @@ use crate::ui::visit::Visit;
 
 /// The name of the code in queries and forms.
 pub const CODE: &str = "code";
+/// The query for the prices of an order that replaces the buyer's unpaid one.
+const REPLACING: (&str, &str) = ("replace", "true");
 const COOKIE: &str = "holdfast_code";
 const WRONG: &str = "event-code-not-valid-event";
 const TOO_MANY: &str = "event-too-many-wrong-codes";
@@ -64,12 +68,17 @@ fn remember(visit: &Visit, show: &Show, code: &str) {
 }
 
 impl BuyersShow {
-    /// Reads a show with the visitor's code. The request counts against their address, because it tests a code.
+    /// Reads a show with the visitor's code.
     pub async fn read(visit: &Visit, id: &str) -> Result<BuyersShow, PageError> {
-        let code = given(visit);
+        BuyersShow::with_code(visit, id, given(visit)).await
+    }
+
+    /// Reads a show with a code, which may be empty. The request counts against the visitor's address, because it tests
+    /// the code.
+    pub async fn with_code(visit: &Visit, id: &str, code: String) -> Result<BuyersShow, PageError> {
         let with_code = match code.is_empty() {
             true => None,
-            false => Some(read_or_stale(&visit.api, &format!("/api/shows/{}", encoded(id)), &[(CODE, &code)]).await),
+            false => Some(read_or_stale(&visit.api, &route(id), &[(CODE, &code), REPLACING]).await),
         };
         let is_limited = matches!(&with_code, Some(Err(error)) if error.status == StatusCode::TOO_MANY_REQUESTS);
         let mut show: Show = match with_code {
@@ -88,7 +97,7 @@ impl BuyersShow {
                 return Ok(BuyersShow { show, code: Code { valid: String::new(), problem: t!(TOO_MANY) } });
             }
             (false, true) => Code { valid: code, problem: "" },
-            // The cookie stays, because the buyer's own order may have the last use.
+            // The cookie stays, because the order that has the last use may still be released.
             (false, false) if closed == Some(PriceClosed::Limit) => {
                 remember(visit, &show, &code);
                 return Ok(BuyersShow { show, code: Code { valid: String::new(), problem: t!("event-code-used-up") } });
@@ -101,9 +110,14 @@ impl BuyersShow {
     }
 }
 
-/// Reads a show without a code. It is the same for all visitors but its organiser's staff, who also see a draft.
+fn route(show: &str) -> String {
+    format!("/api/shows/{}", encoded(show))
+}
+
+/// Reads a show without a code. It is the same for all visitors but those with an unpaid order, and its organiser's
+/// staff, who also see a draft.
 async fn without_code(visit: &Visit, id: &str) -> Result<Show, PageError> {
-    if visit.method.is_safe() {
+    if visit.method.is_safe() && !visit.reminders.has_unpaid_order {
         let is_staff = |show: &Show| show.organiser_id.as_ref().is_some_and(|it| visit.may(it, Permission::View));
         match visit.shared(id, Show::read(&visit.public_api(), id)).await {
             Ok(show) if !is_staff(&show) => return Ok(Arc::unwrap_or_clone(show)),
@@ -111,7 +125,7 @@ async fn without_code(visit: &Visit, id: &str) -> Result<Show, PageError> {
             _ => {}
         }
     }
-    Show::read(&visit.api, id).await
+    read_or_stale(&visit.api, &route(id), &[REPLACING]).await?.json()
 }
 
 /// Returns whether the code with which a show was read opens a price or gives a discount.
@@ -126,11 +140,19 @@ pub async fn opened_by(visit: &Visit, date: &Show, code: &str) -> Option<Show> {
     if code.is_empty() {
         return None;
     }
-    let path = format!("/api{}?{CODE}={}", date.path(), encoded(code));
+    let path = route(&date.id) + &query(&[(CODE, code), REPLACING]);
     let mut date: Show = visit.api.get(path).uncounted().json().await.ok()?;
     hide_closed(&mut date);
     open_presale(&mut date);
+    lower_lowest_price(&mut date);
     takes_code(&date).then_some(date)
+}
+
+/// Gives a show the lowest price that anybody with its discount gets.
+fn lower_lowest_price(show: &mut Show) {
+    let for_all = show.categories.iter().filter(|category| !category.by_name_only);
+    let prices = for_all.filter_map(Category::discounted_amount).copied().chain(show.lowest_price);
+    show.lowest_price = prices.min_by_key(|price| price.minor_in(&show.currency));
 }
 
 /// Removes what needs another code. The API sends that to the organiser's staff, who are to see the buyers' page.

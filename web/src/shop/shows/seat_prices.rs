@@ -68,9 +68,13 @@ impl SeatPrices {
             let current_name = current.and_then(|it| it.name.as_deref()).unwrap_or(t!("standard"));
             let kinds = Kind::of(show, category);
             let suggested = Kind::suggested(&kinds).map(|kind| &kind.field);
+            let amount = |kind: &Kind| match kind.discounted.as_str() {
+                "" => kind.price.clone(),
+                price => t!("event-price-instead-of", price, before = kind.price.as_str()),
+            };
             let price = |kind: &Kind| SeatPrice {
                 value: format!("{}={}", kind.plain, kind.name),
-                label: format!("{}, {}", if kind.name.is_empty() { current_name } else { &kind.name }, kind.price),
+                label: format!("{}, {}", if kind.name.is_empty() { current_name } else { &kind.name }, amount(kind)),
                 minor: kind.minor,
                 is_chosen: Some(&kind.field) == suggested,
             };

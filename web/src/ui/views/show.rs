@@ -107,9 +107,10 @@ impl Category {
         self.current_prices().next().map_or(&self.price, |current| &current.price)
     }
 
-    /// Returns the amount of the next ticket with the visitor's code, if that lowers it.
+    /// Returns the amount of the next ticket with the visitor's code, if that lowers it. `None` if no ticket is free,
+    /// because no code lowers an offer from the waiting list.
     pub fn discounted_amount(&self) -> Option<&Amount> {
-        self.current_prices().next()?.discounted_price.as_ref()
+        self.current_prices().next()?.discounted_price.as_ref().filter(|_| self.counts.free.0 > 0)
     }
 
     /// Returns the named prices at which the visitor can buy now.

@@ -235,7 +235,7 @@ async fn the_checkout_asks_for_a_name_and_the_door_says_each_fact_once() {
     pay(" ", "tok_visa").await.is(400).has("id=\"name-error\"");
     pay("=Ada Lovelace", "tok_visa").await.is(303);
     buyer.get(&here).await.is(200).has("On the guest list as <bdi>=Ada Lovelace</bdi>");
-    assert!(theatre.get("/guests.csv").await.html.trim_end().ends_with(",'=Ada Lovelace"));
+    assert!(theatre.get("/guests.csv").await.html.trim_end().ends_with(",'=Ada Lovelace,"));
 
     let child = json!({"ticketIds": [theatre.seats[1]], "priceName": "Child", "method": "cash", "name": "Tim Young"});
     theatre.issue(child).await;

@@ -76,8 +76,8 @@ async fn answers_go_from_the_checkout_to_the_guest_list() {
     // A removed question keeps its column.
     office.submit(&editor, &editor, &[&rows.concat()[..], &[("remove1", "yes")]].concat()).await.is(303);
     let file = office.get(&format!("/sell{}/guests.csv", page(&show))).await.is(200);
-    file.has(",name,ticket_name,I accept the [rules](https://example.org/r),'=Meal\r\n")
-        .has(",Ada King,Ada King,yes,Fish\r\n");
+    file.has(",name,ticket_name,I accept the [rules](https://example.org/r),'=Meal,discount_code\r\n")
+        .has(",Ada King,Ada King,yes,Fish,\r\n");
     office.get(&format!("/sell{}/guests?q=bobby", page(&show))).await.has("<strong>Bobby").has_not("Ada King");
 }
 
