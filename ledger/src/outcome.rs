@@ -621,6 +621,8 @@ pub enum Refusal {
     Payout(PayoutRefusal),
     Answer(AnswerRefusal),
     Discount(DiscountRefusal),
+    /// The order has no receipt, or neither an answer nor a name that a receipt prints.
+    NothingToCorrect,
 }
 
 impl From<Unavailable> for Refusal {

@@ -152,6 +152,7 @@ refusal_codes! {
         "The order was bought with an account, or has tickets of other sellers";
     DisputeOpen => "dispute_open", "A disputed payment cannot be paid back in another way";
     RefundSent => "refund_sent", "Only a refund that is owed or has failed can be withdrawn";
+    NothingToCorrect => "nothing_to_correct", "The order has no receipt, or no answer or name that its receipt prints";
     NotOnInvoice => "not_on_invoice", "Only an order on invoice can be ended as not paid";
     RefundsOwed => "refunds_owed", "A seller cannot be erased while their buyers wait for refunds";
     RefundNotFailed => "refund_not_failed", "Only a failed refund can be paid in another way";

@@ -297,6 +297,8 @@ features! {
     DiscountEdits = 11,
     /// A ticket that a code makes free at the standard price uses up no step, such as an early bird.
     FreePasses = 11,
+    /// Staff correct the customer on a receipt, and a receipt keeps the labels of its customer's answers.
+    ReceiptCorrections = 11,
 }
 
 impl Feature {

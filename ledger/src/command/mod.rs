@@ -1283,6 +1283,12 @@ pub enum Command {
         found: Option<(OrderId, u64, Currency)>,
         tagged: NoFields,
     },
+    /// Adds the order's present customer to its receipts. Replies `Done` or `Unchanged`. Actor: their seller's staff who
+    /// may find orders.
+    CorrectReceipts {
+        order: OrderId,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

@@ -366,6 +366,9 @@ impl Command {
             RecordChargeInTransit { .. } => since(Feature::ChargesInTransit),
             RecordLateMoney { .. } | RetryUnfundedRefund { .. } => since(Feature::PaymentMethods),
             SetAnswers { .. } => since(Feature::Questions),
+            CorrectReceipts { order, .. } => {
+                since(Feature::ReceiptCorrections).audited_as(Action::CorrectReceipts, Subject::Order(*order))
+            }
             ConfirmAnsweredOrder { order, .. } => since(Feature::Questions).changes(Target::Order(*order)),
             ReplaceOrder { .. } => since(Feature::ReplacedOrders).begins(),
             PreferLeaders { .. } => since(Feature::PreferredLeaders).audited_as(Action::SetPolicy, Subject::Cluster),

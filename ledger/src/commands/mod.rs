@@ -316,6 +316,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::ExtendHold { order, .. } => box_office::extend_hold::run(entry, caller, *order),
         Command::ReleaseHold { order, version, .. } => box_office::release_hold::run(entry, caller, *order, *version),
+        Command::CorrectReceipts { order, .. } => box_office::correct_receipts::run(entry, caller, *order),
         Command::SetBuyerName { order, name } => box_office::set_buyer_name::run(entry, caller, *order, name),
         Command::RefundShowOrder { show, order, part } => {
             box_office::refund_show_order::run(entry, caller, (*show, *order), part)

@@ -104,6 +104,7 @@ pub enum AuditAction {
     MarkSent,
     SetShopSettings,
     ApproveRefunds,
+    CorrectReceipts,
 }
 
 impl Operation {
@@ -191,6 +192,7 @@ impl AuditAction {
             AuditAction::MarkSent => "mark_sent",
             AuditAction::SetShopSettings => "set_shop_settings",
             AuditAction::ApproveRefunds => "approve_refunds",
+            AuditAction::CorrectReceipts => "correct_receipts",
         }
     }
 }

@@ -18,6 +18,7 @@ mod branding;
 mod category;
 mod change;
 mod current_price;
+mod customer;
 mod delivery;
 mod deployment;
 mod discount;
@@ -77,6 +78,7 @@ pub use category::{
     Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
 };
 pub use change::Change;
+pub use customer::{Customer, CustomerCorrection, CustomerFields, CustomerLine};
 pub use delivery::{Delivery, DeliveryHold, DeliveryStage};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, PreferredLeaders, Provider};
 pub use discount::{CodeFields, CodeId, Discount, DiscountCode, LineDiscount, Reduction};

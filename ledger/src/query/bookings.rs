@@ -1,7 +1,9 @@
 //! Queries about bookings: the receipts of an order, and a seller's sales and refunds in a period.
 
 use super::pages::{Cursor, List, Page, page_between};
-use crate::entities::{Booking, Category, IssueMethod, Issuer, LineTerms, Order, Payment, Sale, Show, Ticket};
+use crate::entities::{
+    Booking, Category, Customer, IssueMethod, Issuer, LineTerms, Order, Payment, Sale, Show, Ticket,
+};
 use crate::id::{OrderId, TicketId, UserId};
 use crate::state::State;
 use crate::storage::keys;
@@ -118,10 +120,12 @@ pub fn receipt_customer<S: Read>(
     id: OrderId,
     order: &Order,
     booking: &Booking,
-) -> Result<Option<String>, StoreError> {
+) -> Result<Option<Customer>, StoreError> {
     let is_invoice = order.issued.is_some_and(|issued| issued.method == IssueMethod::Invoice);
     match state.row(Table::ReceiptCustomers, &keys::customer(order.user, id, booking.seller))? {
-        None if is_invoice => state.shown_name(order.user, id),
+        None if is_invoice => {
+            Ok(state.shown_name(order.user, id)?.map(|text| Customer { text, ..Customer::default() }))
+        }
         stored => Ok(stored),
     }
 }

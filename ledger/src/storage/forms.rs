@@ -5,8 +5,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::entities::{
-    Admission, ApiKey, AuditRow, Bootstrap, Branding, Change, Deployment, DiscountCode, IdempotencyRecord, Issuer,
-    LostCharge, NodeKey, Order, OrderRefund, Organiser, Payment, Personal, Picture, Place, Profile, Quotas,
+    Admission, ApiKey, AuditRow, Bootstrap, Branding, Change, Customer, Deployment, DiscountCode, IdempotencyRecord,
+    Issuer, LostCharge, NodeKey, Order, OrderRefund, Organiser, Payment, Personal, Picture, Place, Profile, Quotas,
     RefundChannel, RefundRequest, RefundSum, Request, Room, Sale, SaleRefund, Segment, SegmentSeats, ServiceKey,
     Session, Show, StaffMember, Stock, Ticket, User, WaitingParty, Webhook,
 };
@@ -206,7 +206,7 @@ of_several_forms! {
 as_shipped!(Deployment, Event, Meta, RefundRequest, Webhook);
 with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
 with_tagged_fields!(ApiKey, Branding, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
-with_tagged_fields!(DiscountCode, IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
+with_tagged_fields!(Customer, DiscountCode, IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 with_tagged_fields!(Ticket);

@@ -305,7 +305,7 @@ tables! {
     /// organiser → the number of their discounts' codes. Since version 11, also organiser, 0 → the number of their
     /// discounts, once the codes are more than [`DISCOUNTS_PER_ORGANISER_MAX`](crate::limits::DISCOUNTS_PER_ORGANISER_MAX).
     DiscountCodeCounts = 174,
-    /// user, order, seller → the customer on that seller's receipts. Erased with `Personal`.
+    /// user, order, seller → the [`Customer`](crate::entities::Customer) on that seller's receipts. Erased with `Personal`.
     ReceiptCustomers = 175,
     /// production, start, show → `()`, for organised shows that are not deleted.
     ShowsByProduction = 190,

@@ -1,11 +1,14 @@
 //! The customer on an order's receipts. Since version 10 of the cluster.
 //!
 //! It consists of the answers to the seller's questions for the receipt, or else is the name of an order on invoice. It is
-//! stored at the sale, or when it is first given afterwards. From then on, only an erasure changes it.
+//! stored at the sale, or when it is first given afterwards. From then on, only an erasure changes it. Since version
+//! 11, staff can add a correction.
 //!
-//! Story: "a receipt keeps its customer".
+//! Stories: "a receipt keeps its customer", "staff correct a receipt".
 
-use crate::entities::{Booking, BookingKind, BookingMethod, Order};
+use crate::entities::{
+    Booking, BookingKind, BookingMethod, Customer, CustomerCorrection, CustomerFields, CustomerLine, Order, Question,
+};
 use crate::entry::Entry;
 use crate::id::{ID_BYTES, OrderId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
@@ -52,38 +55,70 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         }
         for sale in receipts(bookings) {
-            let customer = match self.answered_customer(id, order, sale.seller)? {
-                None if sale.method == BookingMethod::Invoice => self.state.buyer_name(order.user, id)?,
-                answered => answered,
-            };
-            self.add_customer((order.user, id, sale.seller), customer)?;
+            let lines = self.present_customer(id, order, sale)?;
+            if lines.is_empty() {
+                continue;
+            }
+            let text = Vec::from_iter(lines.iter().map(|line| line.value.as_str())).join(", ");
+            let keeps_labels = self.has(Feature::ReceiptCorrections) && lines[0].label.is_some();
+            let tagged = CustomerFields { answers: keeps_labels.then_some(lines), correction: None };
+            self.add_customer((order.user, id, sale.seller), Some(Customer { text, tagged }))?;
         }
         Ok(())
     }
 
-    /// Returns the answers to a seller's questions for the receipt, in the order of the questions.
-    fn answered_customer(&mut self, id: OrderId, order: &Order, seller: UserId) -> Result<Option<String>, StoreError> {
-        let mut asked: Vec<String> = Vec::new();
+    /// Returns the answers to a seller's questions for the receipt, in the order of the questions, or else the name of
+    /// an order on invoice.
+    pub fn present_customer(
+        &mut self,
+        id: OrderId,
+        order: &Order,
+        sale: &Booking,
+    ) -> Result<Vec<CustomerLine>, StoreError> {
+        let mut asked: Vec<Question> = Vec::new();
         for show in &order.shows {
             let show = self.show_required(*show)?;
-            for question in show.stored_questions().iter().filter(|_| show.organiser == Some(seller)) {
-                if question.tagged.on_receipt.is_some() && !asked.contains(&question.id) {
-                    asked.push(question.id.clone());
+            for question in show.stored_questions().iter().filter(|_| show.organiser == Some(sale.seller)) {
+                if question.tagged.on_receipt.is_some() && asked.iter().all(|other| other.id != question.id) {
+                    asked.push(question.clone());
                 }
             }
         }
-        if asked.is_empty() {
-            return Ok(None);
+        let mut lines = Vec::new();
+        if !asked.is_empty() {
+            let answers = self.state.answers(order.user, id)?;
+            lines.extend(asked.into_iter().filter_map(|question| {
+                let value = answers.get(&question.id, None)?.value.clone();
+                Some(CustomerLine { label: Some(question.label), value })
+            }));
         }
-        let answers = self.state.answers(order.user, id)?;
-        let parts: Vec<&str> = asked.iter().filter_map(|question| Some(&*answers.get(question, None)?.value)).collect();
-        Ok((!parts.is_empty()).then(|| parts.join(", ")))
+        if lines.is_empty() && sale.method == BookingMethod::Invoice {
+            lines.extend(self.state.buyer_name(order.user, id)?.map(|value| CustomerLine { label: None, value }));
+        }
+        Ok(lines)
+    }
+
+    /// Makes these lines the correction of a sale's receipt, and returns `false` if it shows them already.
+    pub fn correct_customer(
+        &mut self,
+        id: OrderId,
+        order: &Order,
+        sale: &Booking,
+        lines: Vec<CustomerLine>,
+    ) -> Result<bool, StoreError> {
+        let mut customer = query::receipt_customer(self.state, id, order, sale)?.unwrap_or_default();
+        if customer.shows(&lines) {
+            return Ok(false);
+        }
+        customer.tagged.correction = Some(CustomerCorrection { time_ms: self.now_ms(), lines });
+        self.state.put(Table::ReceiptCustomers, &keys::customer(order.user, id, sale.seller), &customer)?;
+        Ok(true)
     }
 
     fn add_customer(
         &mut self,
         (user, order, seller): (UserId, OrderId, UserId),
-        customer: Option<String>,
+        customer: Option<Customer>,
     ) -> Result<(), StoreError> {
         let Some(customer) = customer else { return Ok(()) };
         let key = keys::customer(user, order, seller);
@@ -96,7 +131,7 @@ impl<S: Write> Entry<'_, S> {
     /// Lets the customers of an order follow it to another user.
     pub fn move_customers(&mut self, id: OrderId, from: UserId, to: UserId) -> Result<(), StoreError> {
         for key in self.state.keys(Table::ReceiptCustomers, &keys::pair(from.0, id.0), ORDER_TICKETS_MAX)? {
-            let customer: String = self.state.row_required(Table::ReceiptCustomers, &key)?;
+            let customer: Customer = self.state.row_required(Table::ReceiptCustomers, &key)?;
             self.state.remove(Table::ReceiptCustomers, &key)?;
             self.state.insert(Table::ReceiptCustomers, &[&to.as_bytes()[..], &key[ID_BYTES..]].concat(), &customer)?;
         }

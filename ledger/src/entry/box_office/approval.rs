@@ -37,6 +37,7 @@ impl<S: Write> Entry<'_, S> {
             | Command::ResendOrder { show, .. } => Some(*show),
             Command::ExtendHold { order, .. }
             | Command::ReleaseHold { order, .. }
+            | Command::CorrectReceipts { order, .. }
             | Command::SetBuyerName { order, .. }
             | Command::SetAnswers { order, .. } => self.order(*order)?.and_then(|order| order.shows.first().copied()),
             Command::RefundSale { order, .. } => self.order_on_all_dates(*order)?.map(|order| order.shows[0]),

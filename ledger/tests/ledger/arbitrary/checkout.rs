@@ -60,6 +60,7 @@ pub fn commands() -> BoxedStrategy<Command> {
         (payment(), late).prop_map(move |(payment, late)| Command::RecordLateMoney { payment, late, tagged: tagged() }),
         payment().prop_map(move |payment| Command::RetryUnfundedRefund { payment, tagged: tagged() }),
         (order(), answers()).prop_map(move |(order, answers)| Command::SetAnswers { order, answers, tagged: tagged() }),
+        order().prop_map(move |order| Command::CorrectReceipts { order, tagged: tagged() }),
         (order(), answers()).prop_map(|(order, answers)| Command::ConfirmAnsweredOrder {
             order,
             answers,

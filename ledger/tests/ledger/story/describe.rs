@@ -170,7 +170,7 @@ impl Names {
             OutboxFull | EntryTooLarge | BootstrapClaimed | BootstrapRefused => String::new(),
             RequestNotFound | KeyNotFound | WebhookNotFound | PlaceNotFound => String::new(),
             RefundAsked | RefundRefused | RefundNotAsked | RefundNotFailed => String::new(),
-            DisputeOpen | RefundSent | NotOnInvoice | RefundsOwed => String::new(),
+            DisputeOpen | RefundSent | NotOnInvoice | NothingToCorrect | RefundsOwed => String::new(),
             AddressNotCorrectable => String::new(),
             CounterPriceChanged { price_minor, currency } => format!("to {}", money(*price_minor, *currency)),
             RefundTooLarge { left_minor, currency } => format!("{} left", money(*left_minor, *currency)),

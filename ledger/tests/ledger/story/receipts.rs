@@ -6,10 +6,11 @@
 //! | `ann: own_webhook "https://…" [id=w1] [secret=…] [type=…]`, `ann: remove_own_webhook w1` | an organiser's webhook |
 //! | `bookings ann` | prints a seller's bookings, and the totals of their resales |
 //! | `receipts o1` | prints the tickets that each receipt of an order names |
-//! | `customer o1` | prints the customer on each receipt of an order |
+//! | `ann: correct_receipts o1` | adds the order's present customer to its receipts |
+//! | `customer o1` | prints the customer on each receipt of an order, with its labels and its correction |
 
 use holdfast_ledger::command::{Command, PricedCategory};
-use holdfast_ledger::entities::BookingLine;
+use holdfast_ledger::entities::{BookingLine, Customer, CustomerLine};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, UserId, WebhookId};
 use holdfast_ledger::query;
@@ -19,7 +20,7 @@ use super::arguments::{Arguments, subject};
 use super::describe::{optional, time};
 use super::{Fallible, Story};
 
-pub const COMMANDS: &[&str] = &["taxed", "own_webhook", "remove_own_webhook"];
+pub const COMMANDS: &[&str] = &["taxed", "correct_receipts", "own_webhook", "remove_own_webhook"];
 
 pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
     let id = arguments.take_key("id").map(|name| story.names.id(name)).transpose()?;
@@ -30,6 +31,9 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let priced = PricedCategory { tax_rate, ..PricedCategory::plain(super::shows::new_category(arguments)?) };
             Command::PutPricedCategory { show, category: id.map(CategoryId), priced: Box::new(priced) }
         }
+        "correct_receipts" => {
+            Command::CorrectReceipts { order: OrderId(subject(arguments, story)?), tagged: Default::default() }
+        }
         "own_webhook" => Command::PutOrganiserWebhook {
             webhook: id.map(WebhookId),
             url: arguments.next_pos().ok_or("where?")?.into(),
@@ -38,6 +42,11 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         },
         _ => Command::RemoveOrganiserWebhook { webhook: WebhookId(subject(arguments, story)?) },
     })
+}
+
+fn labelled(lines: &[CustomerLine]) -> String {
+    let line = |line: &CustomerLine| format!("{}={}", line.label.as_deref().unwrap_or("name"), line.value);
+    Vec::from_iter(lines.iter().map(line)).join(" ")
 }
 
 impl<S: Write> Story<S> {
@@ -57,10 +66,14 @@ impl<S: Write> Story<S> {
         let order = query::order(state, id)?.ok_or("no such order")?;
         let mut printed = Vec::new();
         for booking in query::bookings_of_order(state, id)? {
-            let customer = query::receipt_customer(state, id, &order, &booking)?;
+            let Customer { text, tagged } = query::receipt_customer(state, id, &order, &booking)?.unwrap_or_default();
+            let customer = if text.is_empty() { "none" } else { &text };
+            let answers = optional("as", tagged.answers.as_deref().map(labelled));
+            let correction = tagged.correction.map(|it| format!("{} to {}", time(it.time_ms), labelled(&it.lines)));
+            let correction = optional("corrected at", correction);
             let says_online = query::issuer(state, &booking)?.is_some_and(|it| it.tagged.says_online.is_some());
             let wording = if says_online { "" } else { ", in the earlier wording" };
-            printed.push(format!("{:?}: {}{wording}", booking.kind, customer.as_deref().unwrap_or("none")));
+            printed.push(format!("{:?}: {customer}{answers}{correction}{wording}", booking.kind));
         }
         Ok(printed.join("\n"))
     }

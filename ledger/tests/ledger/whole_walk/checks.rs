@@ -5,7 +5,7 @@ use std::fmt::Debug;
 
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::entities::{CancelReason, Category, Order, OrderStatus, Payment, Show, Ticket, User};
-use holdfast_ledger::id::{ID_BYTES, OrderId, PaymentId, ShowId, TicketId, UserId};
+use holdfast_ledger::id::{OrderId, PaymentId, ShowId, TicketId, UserId};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
@@ -16,6 +16,7 @@ use holdfast_ledger::version::{Feature, Version};
 
 use super::erasure::PersonalData;
 use super::frozen;
+use super::receipts::Receipts;
 use super::tally::Tally;
 use super::world::{Key, World};
 
@@ -49,8 +50,7 @@ pub struct History {
     codes: BTreeMap<TicketId, Vec<Code>>,
     /// The tickets whose keys a show knew after the last entry.
     imported: BTreeSet<(TicketId, OrderId)>,
-    /// The customer of each order and seller, once a receipt has one.
-    customers: BTreeMap<Vec<u8>, String>,
+    receipts: Receipts,
     pub personal: PersonalData,
     pub remainders: frozen::Remainders,
 }
@@ -70,7 +70,7 @@ impl History {
         self.check_codes(world)?;
         self.check_takings(world)?;
         self.check_imports(world, tally)?;
-        self.check_customers(world)?;
+        self.receipts.check(world, tally)?;
         self.version = world.state.meta().version;
         check_capacities(world)
     }
@@ -151,15 +151,6 @@ impl History {
                 "a forgotten ticket is still sold: {ticket} of {order}"
             );
             tally.meet("an import is undone");
-        }
-        Ok(())
-    }
-
-    /// Checks that no receipt gets another customer.
-    fn check_customers(&mut self, world: &World) -> Checked {
-        for (key, customer) in world.rows::<String>(Table::ReceiptCustomers) {
-            let first = self.customers.entry(key.0[ID_BYTES..].to_vec()).or_insert_with(|| customer.clone());
-            ensure!(*first == customer, "a receipt has changed its customer: {first} is now {customer}");
         }
         Ok(())
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use bytes::Bytes;
-use holdfast_ledger::entities::{Answers, Personal, Profile, User};
+use holdfast_ledger::entities::{Answers, Customer, Personal, Profile, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Feature;
@@ -45,8 +45,9 @@ impl PersonalData {
             answers.given.iter().for_each(|answer| note(&key, &answer.value));
         }
         // A receipt keeps its customer when the answers change, and follows its order into an account.
-        for (key, customer) in world.rows::<String>(Table::ReceiptCustomers) {
-            customer.split(", ").for_each(|part| note(&key, part));
+        for (key, customer) in world.rows::<Customer>(Table::ReceiptCustomers) {
+            customer.text.split(", ").for_each(|part| note(&key, part));
+            customer.tagged.correction.iter().flat_map(|it| &it.lines).for_each(|line| note(&key, &line.value));
         }
         for (key, Profile { details, .. }) in world.rows(Table::Profiles) {
             [details.legal_name, details.address, details.contact_email].iter().for_each(|text| note(&key, text));

@@ -11,6 +11,7 @@ mod failure;
 mod frozen;
 mod plan;
 mod provider;
+mod receipts;
 mod steps;
 mod tally;
 mod walk;
@@ -61,6 +62,7 @@ const EXPECTED: &[&str] = &[
     "a discounted order is sold late",
     "a hold is replaced",
     "a sold order gets a lost payment",
+    "a corrected customer is erased",
     "an expired hold is released",
     "an expired order is confirmed",
     "an import is undone",

@@ -7,7 +7,7 @@ use holdfast_ledger::entities::{
     QuestionScope, Rank, Room, RoomMode, RoomPace, RoomSecrets, RoomToken, Sellers, ShowPolicy, StaffMember, StaffRole,
     StaffStatus, TICKED, TokenSpan,
 };
-use holdfast_ledger::id::{OrderId, RequestId, ShowId, UserId, WebhookId};
+use holdfast_ledger::id::{ID_BYTES, Id, OrderId, RequestId, ShowId, UserId, WebhookId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Feature;
@@ -110,6 +110,15 @@ pub const NAMES: Topic = Topic {
             answers.iter_mut().filter(|_| w.one_in(5)).for_each(|answer| answer.value.0.clear());
             let caller = user.map_or_else(|| w.staff(ticket.seller), |user| w.actor(user))?;
             Some((caller, SetAnswers { order, answers, tagged: none() }))
+        }),
+        step("CorrectReceipts", 4, |w| {
+            let named = w.key(Table::ReceiptCustomers).filter(|_| !w.one_in(4));
+            let order = match named {
+                Some(key) => OrderId(Id::from_bytes(*key.0[ID_BYTES..].first_chunk()?)),
+                None => w.order(Order::is_sold)?.0,
+            };
+            let seller = w.ticket_of(w.order_of(order).lines[0].ticket).seller;
+            Some((w.staff(seller)?, CorrectReceipts { order, tagged: none() }))
         }),
     ],
 };
