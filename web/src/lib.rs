@@ -27,5 +27,5 @@ mod ui;
 mod wallet;
 
 // Templates name them by this path.
-use holdfast_language::{message, text as t};
+use holdfast_language::{full_stop, message, sentence, text as t};
 pub use router::router;

@@ -15,7 +15,7 @@ mod registry;
 pub use dates::{DateStyle, LocalTime};
 pub use file::variables_by_message;
 pub use locale::Locale;
-pub use message::{Message, find, message, text};
+pub use message::{Message, find, full_stop, message, sentence, text};
 pub use numbers::Numbers;
 pub use registry::{BUILT_IN, Directory};
 

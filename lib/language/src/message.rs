@@ -93,12 +93,22 @@ impl Message {
 
     fn filled(&self, marked: &str, is_html: bool) -> String {
         let mut text = String::with_capacity(marked.len() + 32);
+        // The length of the text after the latest value, which may bring the full stop of its sentence.
+        let mut value_end = 0;
         for character in marked.chars() {
+            if character == '.' && ends_with_full_stop(&text, std::mem::take(&mut value_end)) {
+                continue;
+            }
             match (character as usize).wrapping_sub(COUNT_MARK as usize) {
                 0 => text.push_str(self.count.as_ref().map_or("", |(_, written)| written)),
                 mark => match self.values.get(mark - 1) {
-                    Some(value) if is_html && !value.is_html => text.push_str(&escaped(&value.text)),
-                    Some(value) => text.push_str(&value.text),
+                    Some(value) => {
+                        match is_html && !value.is_html {
+                            true => text.push_str(&escaped(&value.text)),
+                            false => text.push_str(&value.text),
+                        }
+                        value_end = text.len();
+                    }
                     None => text.push(character),
                 },
             }
@@ -126,6 +136,25 @@ impl Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.to_text())
     }
+}
+
+/// Returns whether a text ends with a full stop within its first `length` bytes, apart from closing tags.
+fn ends_with_full_stop(mut text: &str, length: usize) -> bool {
+    while let Some((words, _)) = text.strip_suffix('>').and_then(|open| open.rsplit_once("</")) {
+        text = words;
+    }
+    text.len() <= length && text.ends_with('.')
+}
+
+/// Returns the full stop for a sentence that ends with `words`. It is empty after a name such as `Example e.V.`.
+pub fn full_stop(words: &str) -> &'static str {
+    if words.ends_with('.') { "" } else { "." }
+}
+
+/// Returns `words` with one full stop at their end.
+pub fn sentence(words: impl Display) -> String {
+    let words = words.to_string();
+    format!("{words}{}", full_stop(&words))
 }
 
 fn escaped(text: &str) -> String {

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use holdfast_language::{BUILT_IN, DateStyle, Directory, LocalTime, Locale, t, variables_by_message};
+use holdfast_language::{
+    BUILT_IN, DateStyle, Directory, LocalTime, Locale, message, sentence, t, variables_by_message,
+};
 
 const EVENING: LocalTime = LocalTime { year: 2035, month: 2, day: 3, hour: 19, minute: 30 };
 
@@ -53,6 +55,17 @@ fn no_message_is_missing_or_unused() {
     let named: BTreeSet<&str> = calls.filter_map(|(at, _)| code[at..].split('"').nth(1)).collect();
     assert!(named.len() > english.len() / 2);
     assert_eq!(Vec::from_iter(named.into_iter().filter(|id| !english.contains_key(id))), [""; 0], "missing");
+}
+
+#[test]
+fn a_value_that_ends_with_a_full_stop_gets_no_second_one() {
+    let sold_by = |name| message("order-sold-by-name").with("name", name).tag("name", "<bdi>").to_html();
+    assert_eq!(sold_by("Example e.V."), "Sold by <bdi>Example e.V.</bdi>");
+    assert_eq!(sold_by("Example"), "Sold by <bdi>Example</bdi>.");
+    assert_eq!(t!("email-it-was-at-place", place = "Main St."), "It was at Main St.");
+    assert_eq!(t!("email-on-at", start = "3 Feb.", place = "Barn"), "It was on 3 Feb., at Barn.");
+    assert_eq!(message("email-it-was-at-place").html("place", "<b>St.</b>").to_html(), "It was at <b>St.</b>");
+    assert_eq!([sentence("Only in Mezz."), sentence("Only in Stalls")], ["Only in Mezz.", "Only in Stalls."]);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use crate::client::error::PageError;
 /// Returns a sentence with the reason why an action on a ticket or an order was rejected.
 pub fn refusal_message(error: &PageError) -> String {
     let known = message_of(error.code()).map(str::to_string);
-    known.unwrap_or_else(|| format!("{}.", error.message().trim_end_matches('.')))
+    known.unwrap_or_else(|| holdfast_language::sentence(error.message()))
 }
 
 /// Returns the text for a refusal's code, or `None` if the message is clear enough.

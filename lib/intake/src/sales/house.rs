@@ -115,7 +115,10 @@ impl House {
                 code: "unknown_section",
                 message: format!("The seating plan has no {place} in “{section}”, but in {sections}"),
             },
-            _ => ParseError::ambiguous(format!("The {place} can be in {sections}. Add the section")),
+            _ => ParseError::ambiguous(format!(
+                "The {place} can be in {} Add the section",
+                holdfast_language::sentence(&sections)
+            )),
         })
     }
 

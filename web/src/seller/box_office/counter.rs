@@ -271,7 +271,7 @@ async fn with_proposal(visit: &Visit, id: &str, form: &Form, alert: &str) -> Res
     match proposal::seats_for(visit, &shown.show, form).await {
         Ok(proposed) => ok(&CounterPage { proposed: Some(proposed), alert: alert.into(), ..shown }),
         Err(error) if error.is_correctable() => {
-            page(error.status, &CounterPage { alert: format!("{}.", error.message()), ..shown })
+            page(error.status, &CounterPage { alert: crate::sentence(error.message()), ..shown })
         }
         Err(error) => Err(error),
     }

@@ -205,7 +205,7 @@ impl Upload {
         let posted = form.clone();
         let upload = match off_thread(pages, visit, move || read(&posted).map(Upload::of)).await {
             Ok(Ok(upload)) => upload,
-            Ok(Err(error)) => return Err(Box::new((StatusCode::BAD_REQUEST, shown(format!("{error}."))))),
+            Ok(Err(error)) => return Err(Box::new((StatusCode::BAD_REQUEST, shown(crate::sentence(error))))),
             Err(error) => return Err(Box::new((error.status, shown(error.message().into())))),
         };
         let Some(missing) = upload.listing.missing.first() else { return Ok(upload) };

@@ -58,7 +58,7 @@ async fn move_all(visit: &Visit, show: &Show, form: &Form) -> Result<String, Pag
         match move_on(visit, &own(visit, &date.id).await?, name, form).await {
             Ok(more) => (moved, stayed) = (moved + more.moved, stayed + more.stayed),
             Err(error) if error.is_correctable() => {
-                notes += &format!(" Not on {}: {}.", date.starts().local, error.message())
+                notes += &format!(" Not on {}: {}", date.starts().local, crate::sentence(error.message()))
             }
             Err(error) => return Err(error),
         }
