@@ -49,9 +49,17 @@ pub struct ReceiptView {
     /// The label of the credit note that a `reversal` cancels.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cancels: Option<String>,
-    /// The answers to the questions with `onReceipt`, or else the name of an order on invoice.
+    /// The answers to the questions with `onReceipt`, or else the name of an order on invoice. A correction does not
+    /// change it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub customer: Option<String>,
+    /// The answers in `customer`, with their labels. Absent for a name, and if it was given before cluster version 11.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub customer_lines: Vec<CustomerLineView>,
+    /// The latest correction of the customer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub correction: Option<CorrectionView>,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub refund_id: Option<RefundId>,
@@ -74,6 +82,26 @@ pub struct ReceiptView {
 pub enum ReceiptKind {
     Receipt,
     CreditNote,
+}
+
+/// An answer to a question with `onReceipt`, or the name of an order on invoice.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ReceiptCustomerLine)]
+pub struct CustomerLineView {
+    /// The label that the question had then. Absent for the name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
+    pub value: String,
+}
+
+/// The customer that the seller's staff have added to an issued receipt.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ReceiptCorrection)]
+#[serde(rename_all = "camelCase")]
+pub struct CorrectionView {
+    #[schema(value_type = Time)]
+    pub corrected_at: Rfc3339,
+    pub customer_lines: Vec<CustomerLineView>,
 }
 
 /// The seller on a receipt. Members that the profile lacked are empty.

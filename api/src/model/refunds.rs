@@ -194,6 +194,9 @@ pub struct RequestedView<'a> {
     #[schema(value_type = EntityId)]
     pub id: TicketId,
     pub title: Cow<'a, str>,
+    /// The name on the ticket. A key gets it only with the scope `sell`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub holder_name: Option<Cow<'a, str>>,
     /// The part of the price that can still be refunded.
     #[schema(value_type = Amount)]
     pub price: Price,

@@ -9,6 +9,7 @@
 
 mod docs;
 mod error_codes;
+mod read_only;
 mod requests;
 mod webhooks;
 
@@ -144,6 +145,7 @@ fn complete(document: &mut Value, declared: &Declarations) {
     }
     document["components"]["responses"] = Value::Object(shared);
     requests::complete_schemas(document);
+    read_only::mark(document);
 }
 
 /// Completes one operation. Responses that many operations have go to `shared`, and the operation refers to them.

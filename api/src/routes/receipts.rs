@@ -6,33 +6,38 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::Service;
-use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Issuer, Permission, Sale};
+use holdfast_ledger::command::{Command, Service};
+use holdfast_ledger::entities::{
+    Booking, BookingKind, BookingMethod, Customer, CustomerLine, Issuer, Permission, Sale,
+};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, BookingRecord};
 use holdfast_ledger::storage::store::StoreError;
-use http::StatusCode;
+use http::{HeaderMap, StatusCode};
 
 use crate::app::{App, Ledger};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PathText, ReadQuery};
-use crate::model::bookings::{BookingLineView, IssuerView, MethodView, RateView, ReceiptKind, ReceiptView};
+use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::model::bookings::{
+    BookingLineView, CorrectionView, CustomerLineView, IssuerView, MethodView, RateView, ReceiptKind, ReceiptView,
+};
 use crate::model::sales::CauseView;
 use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
-use crate::wire::headers::json;
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::{IdempotencyParam, Problem};
 
 pub fn routes() -> ApiRoutes {
-    ApiRoutes::default().route(routes!(receipts), Need::SellOrRead, Load::Exempt).route(
-        routes!(receipts_to_send),
-        Need::SignIn,
-        Load::Exempt,
-    )
+    ApiRoutes::default()
+        .route(routes!(receipts), Need::SellOrRead, Load::Exempt)
+        .route(routes!(correct), Need::Sell, Load::Exempt)
+        .errors(&["nothing_to_correct"])
+        .route(routes!(receipts_to_send), Need::SignIn, Load::Exempt)
 }
 
 holdfast_events::same_variants!(BookingMethod => MethodView: Card, Cash, Terminal, Invoice, Complimentary, Free, Manual, External);
@@ -80,6 +85,10 @@ impl BookingLineView {
     }
 }
 
+fn customer_lines(lines: Vec<CustomerLine>) -> Vec<CustomerLineView> {
+    lines.into_iter().map(|CustomerLine { label, value }| CustomerLineView { label, value }).collect()
+}
+
 /// Returns the label of the credit note that a reversal cancels.
 fn cancelled_by(reversal: &Booking, earlier: &[Booking]) -> Option<String> {
     let BookingKind::Reversal(cause) = reversal.kind else { return None };
@@ -117,6 +126,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             RateView { tax_rate: rate.to_string(), net, tax, gross }
         });
         let [net, tax, gross] = amounts(booking.gross_minor(), booking.tax_minor(), booking.currency);
+        let Customer { text, tagged } = query::receipt_customer(state, order, &row, booking)?.unwrap_or_default();
         views.push(ReceiptView {
             kind,
             series: number.series_name(),
@@ -133,7 +143,12 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             cause,
             corrects: first.filter(|first| *first != number).map(|first| first.to_string()),
             cancels: cancelled_by(booking, &bookings[..at]),
-            customer: query::receipt_customer(state, order, &row, booking)?,
+            customer: Some(text).filter(|text| !text.is_empty()),
+            customer_lines: customer_lines(tagged.answers.unwrap_or_default()),
+            correction: tagged.correction.map(|it| CorrectionView {
+                corrected_at: rfc3339(it.time_ms),
+                customer_lines: customer_lines(it.lines),
+            }),
             refund_id: booking.refund,
             currency: booking.currency,
             net,
@@ -163,14 +178,18 @@ pub fn visible(state: &Ledger, id: OrderId, caller: &Caller) -> Result<Result<Ve
     }
     let mut views = documents(state, id, &bookings)?;
     if !is_buyer && !caller.sees_buyers() {
-        views.iter_mut().for_each(|view| view.customer = None);
+        for view in &mut views {
+            view.customer = None;
+            view.customer_lines.clear();
+            view.correction = None;
+        }
     }
     Ok(Ok(views))
 }
 
 /// `GET /api/orders/:id/receipts`: returns the order's receipts and credit notes, oldest first. The buyer gets all, and
-/// an organiser's staff get their own. A seller without a profile issues none. A key of the staff gets `customer` only
-/// with the scope `sell`, and a key of the buyer needs `read`.
+/// an organiser's staff get their own. A seller without a profile issues none. A key of the staff gets the customer and
+/// its correction only with the scope `sell`, and a key of the buyer needs `read`.
 #[utoipa::path(
     get, path = "/api/orders/{id}/receipts", tag = "orders", security(("session" = [])), params(ReadQuery),
     responses((status = 200, description = "The receipts and credit notes", body = Vec<ReceiptView>))
@@ -185,6 +204,31 @@ async fn receipts(
     let seen = app.read(freshness, |state| visible(state, id, &caller)).await?;
     let views = seen.value.map_err(|error| error.log_index(seen.index))?;
     Ok(json(StatusCode::OK, &views, seen.index))
+}
+
+/// `POST /api/orders/:id/receipts/correction`: adds the order's present customer to its receipts and credit notes, as
+/// their seller's staff. The customer consists of the answers to the questions with `onReceipt`, or else is the name of an
+/// order on invoice. It replaces an earlier `correction`, and the rest of each document stays. Requires cluster version 11.
+#[utoipa::path(
+    post, path = "/api/orders/{id}/receipts/correction", tag = "orders", security(("session" = [])),
+    params(IdempotencyParam),
+    responses(
+        (status = 200, description = "The receipts and credit notes, which now show that customer", body = Vec<ReceiptView>),
+        (status = 409, description = "The order has no receipt, or no customer for it", body = Problem),
+    )
+)]
+async fn correct(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let order: OrderId = path_id(&id, "orderId")?;
+    let command = Command::CorrectReceipts { order, tagged: Default::default() };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let seen = app.read_own(done.index, |state| visible(state, order, &caller)).await?;
+    let views = seen.value.map_err(|error| error.log_index(seen.index))?;
+    Ok(marked(json(StatusCode::OK, &views, seen.index), done.replayed))
 }
 
 /// `GET /api/services/orders/:id/receipts`: returns an order's receipts and credit notes, for its buyer's emails.

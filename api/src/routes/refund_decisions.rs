@@ -45,6 +45,7 @@ struct Requested {
     id: TicketId,
     ticket: Ticket,
     category: LineCategory,
+    holder_name: Option<String>,
     left_minor: u64,
     admitted_ms: Option<u64>,
 }
@@ -76,7 +77,8 @@ impl OpenRequest {
             let admitted_ms = query::admission(state, line.ticket)?.map(|admission| admission.admitted_ms);
             let Some(ticket) = query::ticket(state, line.ticket)? else { continue };
             let category = LineCategory::read(state, &order, line.ticket, &ticket)?;
-            tickets.push(Requested { id: line.ticket, ticket, category, left_minor, admitted_ms });
+            let holder_name = caller.name_on_ticket(state, (id, &order), (line.ticket, &ticket))?;
+            tickets.push(Requested { id: line.ticket, ticket, category, holder_name, left_minor, admitted_ms });
         }
         let Buyer { email, name } = caller.buyer_of(state, id, &order)?;
         let method = order.issued.map(|issued| issued.method);
@@ -88,6 +90,7 @@ impl OpenRequest {
         let tickets = self.tickets.iter().map(|it| RequestedView {
             id: it.id,
             title: Cow::from(&it.ticket.title),
+            holder_name: it.holder_name.as_deref().map(Cow::from),
             price: Price::new(it.left_minor, self.currency),
             admitted_at: it.admitted_ms.map(rfc3339),
             relistable: it.ticket.stock_allocation().is_some_and(|allocation| allocation.seat.is_some()),

@@ -17,7 +17,6 @@ const INSTRUCTIONS: &[&str] =
 /// Members that always have a value, for which `null` is the same as an omission.
 const PERMANENT: &[&str] = &[
     "currency",
-    "externalId",
     "id",
     "per",
     "productionId",
@@ -40,7 +39,9 @@ const VOLATILE: &[&str] = &["serverTime", "updatedAt", "version"];
 pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
     let Person { mut client, id: own_id, .. } = Person::operator(world).await;
     let (mut other, mut guest) = (Person::at(&world.url).await, Client::anonymous(&world.url));
-    let mut show = Show::draft(&client, json!({"currency": "USD"})).await;
+    let diet = json!({"id": "diet", "label": "Diet", "kind": "text", "per": "ticket"});
+    let questions = Vec::from_iter(route.ends_with("/answers").then_some(diet));
+    let mut show = Show::draft(&client, json!({"currency": "USD", "questions": questions})).await;
     let category = show.category(json!({"name": "Floor", "price": 20, "capacity": 9})).await;
     show.publish().await;
     guest.post("/api/users/guest", json!({})).await.is(201);
@@ -71,7 +72,7 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             json!({"name": "Corn Exchange", "colour": "#8a1c3c", "languages": ["de", "en"], "legalNoticeUrl": "https://example.org/n"})
         }
         "/api/operator/payment-methods" => json!({"methods": ["card", "ideal"], "daysAheadMax": 30}),
-        "/api/orders/{id}/answers" => json!([]),
+        "/api/orders/{id}/answers" => json!([{"questionId": "diet", "value": "Vegan"}]),
         "/api/operator/deployment" => json!({"provider": "sandbox", "relaysEvents": false}),
         "/api/operator/payout-policy" => {
             json!({"enabled": true, "feePercent": "7.5", "delayDays": 3, "ownSellers": [own_id], "paused": true, "refundsNeedCover": false})

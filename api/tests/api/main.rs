@@ -18,6 +18,7 @@ mod events;
 mod gates;
 mod guides;
 mod holds;
+mod ignored_fields;
 mod imports;
 mod issued_orders;
 mod limits;

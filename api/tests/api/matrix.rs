@@ -188,7 +188,7 @@ impl Things {
         if is_about("/tickets/{id}") {
             things.ticket = Some(owner.ticket("20").await);
         }
-        if path.ends_with("/sent") || path.starts_with("/api/sales/orders") {
+        if path.ends_with("/sent") || path.ends_with("/receipts/correction") || path.starts_with("/api/sales/orders") {
             let (mut buyer, _) = cast.person(Roles::default()).await;
             let ticket = json!({"title": "concert", "price": 20, "delivery": "seller"});
             let order = buyer.order(&owner.post("/api/tickets", ticket).await.is(201).id()).await;

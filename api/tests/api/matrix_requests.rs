@@ -117,7 +117,8 @@ impl<'a> Probe<'a> {
         if !is_described && (schema["type"].is_null() || schema["type"].to_string().contains("object")) {
             self.report(name, "is an object without members");
         }
-        for (name, member) in schema["properties"].as_object().into_iter().flatten() {
+        let members = schema["properties"].as_object().into_iter().flatten();
+        for (name, member) in members.filter(|(_, member)| member["readOnly"] != true) {
             self.check_objects(name, member);
         }
     }

@@ -103,7 +103,7 @@ async fn an_organisers_webhook_is_their_own_and_hidden_from_older_services() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn staff_get_a_receipts_customer_only_with_the_scope_sell() {
+async fn staff_get_a_receipts_customer_and_its_correction_only_with_the_scope_sell() {
     let (mut organiser, mut buyer) = (Client::new().await, Client::new().await);
     give_profile(&mut organiser, "Riverside Ltd").await;
     let question = json!({"id": "billing", "kind": "text", "label": "Billing address", "onReceipt": true});
@@ -115,10 +115,19 @@ async fn staff_get_a_receipts_customer_only_with_the_scope_sell() {
     buyer.put(&format!("/api/orders/{order}/answers"), answers).await.is(200);
     capture(&mut buyer, &order).await;
 
+    let answers = json!([{"questionId": "billing", "value": "10 Private Lane"}]);
+    buyer.put(&format!("/api/orders/{order}/answers"), answers).await.is(200);
+
     let path = format!("/api/orders/{order}/receipts");
+    let correction = format!("{path}/correction");
+    organiser.key(&["read"]).await.post(&correction, json!({})).await.is(403);
+    organiser.key(&["sell"]).await.post(&correction, json!({})).await.is(200);
     let keys = [organiser.key(&["read"]).await, organiser.key(&["sell"]).await, buyer.key(&["read"]).await];
     for (mut key, customer) in keys.into_iter().zip([None, Some("9 Private Lane"), Some("9 Private Lane")]) {
         let receipt = &key.get(&path).await.is(200).body[0];
         assert_eq!((receipt["number"].as_u64(), receipt["customer"].as_str()), (Some(1), customer));
+        let lines = |value: &str| json!(customer.map(|_| json!([{"label": "Billing address", "value": value}])));
+        assert_eq!(receipt["customerLines"], lines("9 Private Lane"));
+        assert_eq!(receipt["correction"]["customerLines"], lines("10 Private Lane"));
     }
 }

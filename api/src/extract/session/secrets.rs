@@ -3,8 +3,8 @@
 //! A route that also takes a `read` key gets them from here, and cannot see the scope itself. The test
 //! `a_key_without_sell_gets_no_secret` searches the responses of all routes for them.
 
-use holdfast_ledger::entities::Order;
-use holdfast_ledger::id::OrderId;
+use holdfast_ledger::entities::{Order, Ticket};
+use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 
@@ -26,6 +26,17 @@ impl Caller {
         }
         let email = query::personal(state, order.user)?.map(|personal| personal.email);
         Ok(Buyer { email, name: query::buyer_name(state, id, order)? })
+    }
+
+    /// Returns the name that the holder has given a ticket which the caller has sold.
+    pub fn name_on_ticket(
+        &self,
+        state: &Ledger,
+        (id, order): (OrderId, &Order),
+        (ticket_id, ticket): (TicketId, &Ticket),
+    ) -> Result<Option<String>, StoreError> {
+        let Some(line) = order.line_of(ticket_id).filter(|_| self.sees_buyers()) else { return Ok(None) };
+        Ok(query::answers_of(state, ticket.holder(order), id)?.name_of(line))
     }
 
     /// Returns whether the caller gets the names, addresses and answers of an order's buyer, as a member of staff.

@@ -49,7 +49,8 @@ pub struct CategoryBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Amount, required = true)]
     price: Raw<'a>,
-    /// With a capacity the category is standing; without one it is seated. The kind cannot change later.
+    /// With a capacity the category is standing; without one it is seated. The kind cannot change later. A
+    /// seated category that is sent back with `seated` keeps the number of its seats.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<u32>, maximum = 1_000_000)]
     capacity: Raw<'a>,

@@ -128,7 +128,7 @@ pub async fn create(
 }
 
 /// `PUT /api/tickets/:id`: updates a ticket. An omitted member stays, and `null` removes it. While a buyer has the
-/// ticket, everything but its price can be corrected.
+/// ticket, everything but its price can be corrected. A ticket always keeps its `currency` and its `externalId`.
 #[utoipa::path(
     put, path = "/api/tickets/{id}", tag = "tickets", security(("session" = [])),
     params(IdempotencyParam, IfMatchParam, VersionParam), request_body = TicketChange,

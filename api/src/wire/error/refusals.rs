@@ -64,6 +64,9 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         RefundNotAsked => (StatusCode::CONFLICT, "The order has no undecided refund request"),
         DisputeOpen => (StatusCode::CONFLICT, "Wait for the dispute's decision, or the buyer may get the money twice"),
         RefundSent => (StatusCode::CONFLICT, "Only a refund that is owed or has failed can be withdrawn"),
+        NothingToCorrect => {
+            (StatusCode::CONFLICT, "The order has no receipt, or no answer or name that its receipt prints")
+        }
         NotOnInvoice => (StatusCode::CONFLICT, "Only an order on invoice can be ended as not paid"),
         RefundsOwed => {
             (StatusCode::CONFLICT, "Your buyers still wait for refunds. Erase the account once they have them")

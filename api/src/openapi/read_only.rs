@@ -1,0 +1,68 @@
+//! Marks the fields that a change accepts and ignores, so that a resource can be sent back as it was read.
+//!
+//! The lists are written out, so that a test fails for a new field of a resource until it can be changed, is rejected or
+//! is listed here.
+
+use serde_json::{Value, json};
+
+const ACCOUNT: &str = "banned createdAt erased expiriesInRow guest id locksLive sessions verified version";
+const TICKET: &str = "categoryId createdAt currency detailsVersion externalId id lineLength nextPrice orderId priceVersion \
+    refunded resaleOf reservedForSeconds reservedUntil resoldAs saleEnded sellerGone showId status userId version";
+
+/// The schema of a request, and its read-only fields.
+const READ_ONLY: &[(&str, &str)] = &[
+    ("ApiKeyChange", "createdAt id name organiserId scopes token"),
+    ("BrandingChange", "accent logo sellers stripePublishableKey version"),
+    (
+        "BuyerEmail",
+        "awaitsCapture chargedBack createdAt currency exchanged expiresAt expiresInSeconds extensionsLeft externalId \
+         fromWaitingList hold id imported issuedBy language mayBeCharged mayRefund method name paymentId reason \
+         refundRequest refunded refunds serverTime status ticket tickets total userId version",
+    ),
+    (
+        "CategoryChange",
+        "currentPrice discountedPrice free id keptDates largestGroup locked nextPrices seated sold version waiting",
+    ),
+    ("CorrectedEmail", ACCOUNT),
+    ("CorrectedEmail", "roles"),
+    ("DeploymentChange", "awaitsReconciliation paymentsElsewhere rejectedTokens"),
+    ("DiscountChange", "amount categories codes currency id name percent productionId"),
+    ("EmailChange", "createdAt id roles verified version"),
+    ("NewAnswer", "answeredAt closed isBuyerName question ticket wording"),
+    ("NewNamedPrice", "automatic closed left needsCode"),
+    (
+        "NewRoom",
+        "called categories commitment currency draw free frontier locked name opensAt opensAtMs pace passes passesUnused \
+         passesUsed queue secret showId sold status timeZone tokens waiting",
+    ),
+    ("NewRoomCeiling", "source"),
+    ("NextPrice", TICKET),
+    ("NextPrice", "delivery eventName row saleEndsAt seat section sellsAfterStart startsAt timeZone title venue"),
+    ("OrderEmailChange", "withheld"),
+    ("OrganiserChange", "shows"),
+    ("PayoutPolicyChange", "comparing restoredTo"),
+    ("ProfileChange", "contactConfirmed id logo"),
+    ("RolesBody", ACCOUNT),
+    ("RolesBody", "email"),
+    ("ShopSettingsChange", "nodeFlags"),
+    (
+        "ShowDetails",
+        "acceptsCodes categories closed discount free hiddenQuestions id keptDates kind locked lowestPrice moved \
+         organiserId otherDates own picture resaleOffers sections seller sold status successorId version waitingRoom",
+    ),
+    ("TicketChange", TICKET),
+    (
+        "WebhookChange",
+        "createdAt disabledAt disabledReason formerSecretUntil id lastAnswer missed organiserId secret updatedAt waiting",
+    ),
+];
+
+/// Marks the read-only fields in the schemas of requests. Those that a schema lacks get no type, because any value is
+/// ignored.
+pub fn mark(document: &mut Value) {
+    for (schema, names) in READ_ONLY {
+        for name in names.split(' ') {
+            document["components"]["schemas"][schema]["properties"][name]["readOnly"] = json!(true);
+        }
+    }
+}
