@@ -34,6 +34,10 @@ pub struct Receipt {
     pub has_tax: bool,
     /// Empty unless the order is on invoice, or has an answer for the receipt.
     pub customer: String,
+    /// The answers in `customer`. If there are any, they are printed in its place.
+    pub customer_lines: Vec<CustomerLine>,
+    /// The date of the latest correction, and its customer.
+    pub correction: Option<(String, Vec<CustomerLine>)>,
     pub date: String,
     pub order_number: String,
     /// The API's name, such as `card`, or `online`.
@@ -49,6 +53,24 @@ pub struct Receipt {
     pub rates: Vec<[String; 4]>,
     /// The net amount, tax and gross amount of all rates.
     pub total: [String; 3],
+}
+
+/// An answer with the label of its question, or a name without one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CustomerLine {
+    pub label: Option<String>,
+    pub value: String,
+}
+
+impl CustomerLine {
+    /// Returns the words before the value, such as `VAT number: `.
+    pub fn lead(&self) -> String {
+        match self.label.as_deref() {
+            None => String::new(),
+            Some(label) if label.ends_with([':', '?']) => format!("{label} "),
+            Some(label) => format!("{label}: "),
+        }
+    }
 }
 
 /// One ticket.
@@ -114,7 +136,7 @@ impl Receipt {
             };
             let facts = [
                 (t!("tax-number"), self.tax_number.as_str()),
-                (t!("customer"), self.customer.as_str()),
+                (t!("customer"), if self.customer_lines.is_empty() { self.customer.as_str() } else { "" }),
                 (t!("date"), self.date.as_str()),
                 (t!("order"), self.order_number.as_str()),
                 (t!("method"), method),
@@ -122,6 +144,17 @@ impl Receipt {
                 (t!("receipt-cancels-credit-note"), self.cancels.as_str()),
             ];
             facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
+        })
+    }
+
+    /// Returns the headings and lines below the facts: the customer's answers as issued, and the correction.
+    pub fn customer_blocks(&self) -> Vec<(String, &[CustomerLine])> {
+        self.locale.with(|| {
+            let issued = Some(&self.customer_lines[..]).filter(|lines| !lines.is_empty());
+            let issued = issued.map(|lines| (t!("customer").to_string(), lines));
+            let corrected =
+                self.correction.as_ref().map(|(date, lines)| (t!("receipt-corrected-on", date), &lines[..]));
+            issued.into_iter().chain(corrected).collect()
         })
     }
 
@@ -235,6 +268,13 @@ impl<'a> Layout<'a> {
             let value = self.cell(value, style(10.0, false, WIDTH - 110.0, 8.0), Align::Left(MARGIN + 110.0), BLACK);
             self.row(vec![label, value], 3.0);
         }
+        for (heading, lines) in receipt.customer_blocks() {
+            self.y += 9.0;
+            self.line(&heading, style(10.0, true, WIDTH, 2.0), BLACK, 3.0);
+            for line in lines {
+                self.line(&(line.lead() + &line.value), style(10.0, false, WIDTH, 10.0), BLACK, 3.0);
+            }
+        }
         self.y += 18.0;
     }
 
@@ -308,6 +348,7 @@ mod tests {
     fn a_long_receipt_continues_on_further_pages_and_is_always_the_same_bytes() {
         let text = || "Wide 東 שלום ".repeat(20);
         let line = Line { title: text(), details: text(), rate: "7.7 %".into(), gross: "€1,000,000.00".into() };
+        let answers = vec![CustomerLine { label: Some(text()), value: text() }; 10];
         let receipt = Receipt {
             locale: holdfast_language::Locale::english(),
             is_credit_note: false,
@@ -317,6 +358,8 @@ mod tests {
             tax_note: text(),
             has_tax: true,
             customer: text(),
+            customer_lines: answers.clone(),
+            correction: Some(("Mon 28 Dec 2026".into(), answers)),
             cancels: String::new(),
             date: "Sun 27 Dec 2026".into(),
             order_number: "000019".into(),

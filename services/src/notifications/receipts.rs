@@ -36,12 +36,30 @@ pub(super) struct Receipt {
     cancels: String,
     #[serde(default)]
     customer: String,
+    #[serde(default)]
+    customer_lines: Vec<CustomerLine>,
+    correction: Option<Correction>,
     currency: Currency,
     net: Price,
     tax: Price,
     gross: Price,
     rates: Vec<RateSum>,
     lines: Vec<ReceiptLine>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[cfg_attr(madsim, allow(dead_code, reason = "the simulator's emails have no attachments"))]
+struct CustomerLine {
+    label: Option<String>,
+    value: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(madsim, allow(dead_code, reason = "the simulator's emails have no attachments"))]
+struct Correction {
+    corrected_at: Time,
+    customer_lines: Vec<CustomerLine>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
@@ -126,7 +144,13 @@ impl Receipt {
             let (title, details) = (details.title.clone(), parts.join(" · "));
             receipt::Line { title, details, rate: percent(tax_rate), gross: shown(*gross) }
         };
-        let issued = |line: &ReceiptLine| Details { starts_at: Some(self.issued_at), ..line.details.clone() };
+        let date = |time: Time| {
+            let at_venue = self.lines.first().map(|line| Details { starts_at: Some(time), ..line.details.clone() });
+            at_venue.and_then(|it| it.starts_in_full()).unwrap_or_default()
+        };
+        let customer_lines = |lines: &[CustomerLine]| {
+            lines.iter().cloned().map(|CustomerLine { label, value }| receipt::CustomerLine { label, value }).collect()
+        };
         let rate = |rate: &RateSum| [percent(&rate.tax_rate), shown(rate.net), shown(rate.tax), shown(rate.gross)];
         let Seller { name, legal_name, address, tax_number, tax_note } = self.seller.clone();
         receipt::Receipt {
@@ -138,7 +162,9 @@ impl Receipt {
             tax_note,
             has_tax: self.rates.iter().any(|rate| rate.tax_rate != "0"),
             customer: self.customer.clone(),
-            date: self.lines.first().and_then(|line| issued(line).starts_in_full()).unwrap_or_default(),
+            customer_lines: customer_lines(&self.customer_lines),
+            correction: self.correction.as_ref().map(|it| (date(it.corrected_at), customer_lines(&it.customer_lines))),
+            date: date(self.issued_at),
             order_number: holdfast_events::order_number::order_number(&self.order_id.to_string()),
             method: if self.online { "online".into() } else { self.method.clone() },
             cause: self.cause.clone(),
@@ -183,5 +209,22 @@ mod tests {
         let receipt: Receipt = serde_json::from_str(&receipt.to_string()).expect("a receipt");
         let details: Vec<String> = receipt.printed().lines.into_iter().map(|line| line.details).collect();
         assert_eq!(details, ["Gala", ""]);
+    }
+
+    #[test]
+    fn an_emailed_credit_note_has_the_labels_and_the_correction_of_its_customer() {
+        let lines = |firm: &str| json!([{"label": "Firm", "value": firm}]);
+        let note = json!({
+            "kind": "credit_note", "label": "A-000002", "orderId": "000000000000000100000000", "method": "card",
+            "issuedAt": "2031-07-01T00:00:00.000Z", "currency": "USD", "net": 5, "tax": 0, "gross": 5, "rates": [],
+            "lines": [{"title": "Gala", "resale": false, "taxRate": "0", "gross": 5}],
+            "customer": "Amce", "customerLines": lines("Amce"),
+            "correction": {"correctedAt": "2031-06-03T12:00:00.000Z", "customerLines": lines("Acme")},
+        });
+        let printed = serde_json::from_str::<Receipt>(&note.to_string()).expect("a credit note").printed();
+        let blocks = printed.customer_blocks();
+        let firms = Vec::from_iter(blocks.iter().map(|(_, lines)| lines[0].lead() + &lines[0].value));
+        assert_eq!(firms, ["Firm: Amce", "Firm: Acme"]);
+        assert!(blocks[1].0.starts_with("Corrected on Tue 3 Jun 2031"), "{}", blocks[1].0);
     }
 }

@@ -3,6 +3,7 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::bookings::{MethodView, ReceiptView};
 use holdfast_api::model::questions::KindName;
 use holdfast_language::t;
 use http::Uri;
@@ -23,18 +24,36 @@ struct AnswersPage {
     path: String,
     number: String,
     questions: Vec<Field>,
+    /// The path of the order's receipts, if another answer would need their correction.
+    receipts: Option<String>,
     form_state: FormState,
     alert: String,
     notice: &'static str,
+}
+
+/// Returns whether one of the receipts at `path` has its customer already, and takes it from one of these questions.
+async fn is_printed(visit: &Visit, path: &str, questions: &[Field]) -> bool {
+    let has_answer = questions.iter().any(|field| field.asked.question.on_receipt);
+    if !has_answer && !questions.iter().any(|field| field.asked.is_buyer_name) {
+        return false;
+    }
+    let receipts: Vec<ReceiptView> = visit.api.get(format!("/api{path}")).json_or_default().await;
+    let mut named = receipts.iter().filter(|it| it.customer.is_some() || it.correction.is_some());
+    named.any(|receipt| has_answer || matches!(receipt.method, MethodView::Invoice))
 }
 
 impl AnswersPage {
     async fn read(visit: &Visit, id: &str) -> Result<AnswersPage, PageError> {
         visit.buyer()?;
         let path = format!("/orders/{}/answers", encoded(id));
+        let chrome = Chrome::new(visit, "orders");
+        let questions = fields(visit.api.get(format!("/api{path}")).json().await?);
+        let receipts = format!("/orders/{}/receipts", encoded(id));
+        let is_printed = chrome.version().has_receipt_corrections() && is_printed(visit, &receipts, &questions).await;
         Ok(AnswersPage {
-            chrome: Chrome::new(visit, "orders"),
-            questions: fields(visit.api.get(format!("/api{path}")).json().await?),
+            chrome,
+            questions,
+            receipts: is_printed.then_some(receipts),
             path,
             number: order_number(id),
             form_state: FormState::default(),

@@ -159,6 +159,10 @@ impl ClusterVersion {
         Feature::ReceiptCustomers.enabled(self.0)
     }
 
+    pub fn has_receipt_corrections(self) -> bool {
+        Feature::ReceiptCorrections.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

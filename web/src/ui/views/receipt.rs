@@ -1,10 +1,10 @@
 //! Receipts and credit notes, as the API returns them.
 
-use holdfast_api::model::bookings::{BookingLineView, RateView, ReceiptKind, ReceiptView};
+use holdfast_api::model::bookings::{BookingLineView, CustomerLineView, RateView, ReceiptKind, ReceiptView};
 use holdfast_events::wire::name;
 use holdfast_language::Locale;
 use holdfast_language::t;
-use holdfast_printing::receipt::{Line, Receipt};
+use holdfast_printing::receipt::{CustomerLine, Line, Receipt};
 
 use super::{SeatExt, order_number};
 
@@ -20,6 +20,10 @@ pub fn printed(view: &ReceiptView) -> Receipt {
     Locale::of(view.language.as_deref().unwrap_or_default()).with(|| in_current_language(view))
 }
 
+fn customer_lines(lines: &[CustomerLineView]) -> Vec<CustomerLine> {
+    lines.iter().map(|line| CustomerLine { label: line.label.clone(), value: line.value.clone() }).collect()
+}
+
 fn in_current_language(view: &ReceiptView) -> Receipt {
     let shown = |amount: &Amount| amount.shown(view.currency.code());
     let line = |line: &BookingLineView| {
@@ -32,6 +36,7 @@ fn in_current_language(view: &ReceiptView) -> Receipt {
         Line { title, details, rate: percent(&line.tax_rate), gross: shown(&line.gross) }
     };
     let rate = |rate: &RateView| [percent(&rate.tax_rate), shown(&rate.net), shown(&rate.tax), shown(&rate.gross)];
+    let date = |time| view.lines.first().map(|line| line.seat.at_venue(time).text).unwrap_or_default();
     let seller = view.seller.as_ref();
     Receipt {
         locale: Locale::current(),
@@ -42,7 +47,9 @@ fn in_current_language(view: &ReceiptView) -> Receipt {
         tax_note: seller.and_then(|seller| seller.tax_note.clone()).unwrap_or_default(),
         has_tax: view.rates.iter().any(|rate| rate.tax_rate != "0"),
         customer: view.customer.clone().unwrap_or_default(),
-        date: view.lines.first().map(|line| line.seat.at_venue(&view.issued_at).text).unwrap_or_default(),
+        customer_lines: customer_lines(&view.customer_lines),
+        correction: view.correction.as_ref().map(|it| (date(&it.corrected_at), customer_lines(&it.customer_lines))),
+        date: date(&view.issued_at),
         order_number: order_number(&view.order_id.to_string()),
         method: if view.online { "online".into() } else { name(view.method) },
         cause: view.cause.map(name).unwrap_or_default(),

@@ -4,18 +4,22 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::{IntoResponse, Response};
 use holdfast_api::model::bookings::ReceiptView;
+use holdfast_language::t;
 use holdfast_printing::receipt::{self, Receipt};
 use http::{Uri, header};
 use serde::Deserialize;
+use serde_json::json;
 
 use super::files::{PRINTING, attachment};
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::own_order::own_order;
-use crate::ui::chrome::{Chrome, ok};
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::Form;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::order_number;
 use crate::ui::views::receipt::printed;
-use crate::ui::visit::Visit;
+use crate::ui::visit::{Visit, go};
 
 /// A PDF with more lines is made among the large files, so that no buyer waits behind it.
 const SMALL_LINES_MAX: usize = 40;
@@ -29,6 +33,10 @@ struct DocumentsPage {
     documents: Vec<Receipt>,
     /// Whether the visitor is the order's buyer.
     is_buyer: bool,
+    /// Whether the visitor is on the staff of an organised show's seller, in a cluster that corrects receipts.
+    may_correct: bool,
+    notice: &'static str,
+    alert: String,
 }
 
 #[derive(Default, Deserialize)]
@@ -44,12 +52,46 @@ pub(super) async fn read(visit: &Visit, id: &str) -> Result<Vec<ReceiptView>, Pa
     read_or_stale(&visit.api, &format!("/api/orders/{}/receipts", encoded(id)), &[]).await?.json()
 }
 
+impl DocumentsPage {
+    async fn read(visit: &Visit, id: &str) -> Result<DocumentsPage, PageError> {
+        let views = read(visit, id).await?;
+        let is_buyer = own_order(visit, id).await.is_ok();
+        let chrome = Chrome::new(visit, "orders");
+        let is_correctable = |view: &ReceiptView| {
+            (!is_buyer || visit.is(&view.seller_id.to_string()))
+                && view.lines.iter().any(|line| line.category.is_some())
+        };
+        Ok(DocumentsPage {
+            may_correct: chrome.version().has_receipt_corrections() && views.iter().any(is_correctable),
+            chrome,
+            order_id: encoded(id),
+            number: order_number(id),
+            documents: views.iter().map(printed).collect(),
+            is_buyer,
+            notice: "",
+            alert: String::new(),
+        })
+    }
+}
+
 /// `GET /orders/{id}/receipts`
-pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    let views = read(&visit, &id).await?;
-    let is_buyer = own_order(&visit, &id).await.is_ok();
-    let (chrome, documents) = (Chrome::new(&visit, "orders"), views.iter().map(printed).collect());
-    ok(&DocumentsPage { chrome, number: order_number(&id), order_id: id, documents, is_buyer })
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let notice = if uri.query() == Some("done=corrected") { t!("receipt-shows-present-customer") } else { "" };
+    ok(&DocumentsPage { notice, ..DocumentsPage::read(&visit, &id).await? })
+}
+
+/// `POST /orders/{id}/receipts/correction`
+pub async fn correct(visit: Visit, Path(id): Path<String>, _form: Form) -> Result<Response, PageError> {
+    visit.buyer()?;
+    let path = format!("/orders/{}/receipts", encoded(&id));
+    match visit.api.post(format!("/api{path}/correction"), json!({})).send().await {
+        Ok(_) => Ok(go(&format!("{path}?done=corrected"))),
+        Err(error) if error.is_correctable() => {
+            let shown = DocumentsPage::read(&visit, &id).await?;
+            page(error.status, &DocumentsPage { alert: refusal_message(&error), ..shown })
+        }
+        Err(error) => Err(error),
+    }
 }
 
 /// `GET /orders/{id}/receipts.pdf`

@@ -25,6 +25,7 @@ pub fn routes() -> PageRoutes {
         .page("/my/tickets/{id}/calendar.ics", Load::Exempt, files::calendar)
         .page("/orders/{id}/receipt", Load::Exempt, receipt::show)
         .page("/orders/{id}/receipts", Load::Exempt, documents::show)
+        .form("/orders/{id}/receipts", "/correction", Load::Exempt, documents::correct)
         .page("/orders/{id}/receipts.pdf", Load::Exempt, documents::pdf)
         .page("/orders/{id}/calendar.ics", Load::Exempt, files::calendar_of_order)
         .page("/orders/{id}/door.html", Load::Exempt, files::door)

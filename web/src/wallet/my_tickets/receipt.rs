@@ -46,7 +46,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     let sales = documents.iter().filter(|document| document.cause.is_none());
     let covered_minor: u64 = sales.filter_map(|sale| sale.gross.minor(sale.currency)).sum();
     if covered_minor > 0 && order.total.minor(order.currency) == Some(covered_minor) {
-        return super::documents::show(visit, Path(id)).await;
+        return super::documents::show(visit, Path(id), http::Uri::default()).await;
     }
     if !order.is_complete() && !order.is_refunded() {
         return Err(PageError::no_page());

@@ -145,6 +145,35 @@ async fn receipts_name_an_invoices_customer_and_the_reason_for_no_tax() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn staff_correct_the_customer_of_a_receipt() {
+    let ((office, mut organiser), (buyer, mut client)) = (Browser::with_client().await, Browser::with_client().await);
+    let (mut show, [floor, _]) = taxed_show(&mut organiser, "Conference").await;
+    let question = |id: &str, label: &str| json!({"id": id, "label": label, "kind": "text", "onReceipt": true});
+    show.send("PATCH", "", json!({"questions": [question("firm", "Firm"), question("vat", "VAT number")]}))
+        .await
+        .is(200);
+    let order = show.order(&client, json!({"categoryId": floor, "quantity": 1})).await.is(201).id();
+    let [answers, receipts] = ["answers", "receipts"].map(|page| format!("/orders/{order}/{page}"));
+    client.put(&format!("/api{answers}"), json!([{"questionId": "firm", "value": "Exmaple Ltd"}])).await.is(200);
+    capture(&mut client, &order).await;
+    let issued = client.get(&format!("/api{receipts}")).await.is(200).body;
+
+    buyer.get(&answers).await.has("the organiser has to press “Correct the receipt”");
+    buyer.submit(&answers, &answers, &[("answer.firm", "Example <Ltd>"), ("answer.vat", "GB1")]).await.is(303);
+    buyer.get(&receipts).await.has("Firm: </bdi><bdi>Exmaple Ltd").has_not("GB1").has_not("Correct the receipt");
+    office.submit(&receipts, &format!("{receipts}/correction"), &[]).await.is(303);
+    let page = buyer.get(&receipts).await.has("Exmaple Ltd").has("Corrected on ").has("VAT number: </bdi><bdi>GB1");
+    page.has_not("<Ltd>");
+    let mut corrected = client.get(&format!("/api{receipts}")).await.is(200).body;
+    assert!(corrected[0].as_object_mut().unwrap().remove("correction").is_some());
+    assert_eq!(corrected, issued);
+
+    let cash = json!({"categoryId": floor, "quantity": 1, "method": "cash", "name": "Ada Example"});
+    let receipts = format!("/orders/{}/receipts", show.send("POST", "/issue", cash).await.is(201).id());
+    office.submit(&receipts, &format!("{receipts}/correction"), &[]).await.is(409).has("no answer for the receipt");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_resold_ticket_keeps_the_name_of_its_price() {
     let ((_, mut organiser), mut reseller, mut buyer) =
         (Browser::with_client().await, Client::new().await, Client::new().await);

@@ -107,6 +107,11 @@ async fn a_ticket_has_its_name_wherever_one_is_chosen_and_the_receipt_has_the_fi
     {
         browser.get(path).await.is(200).has("Ada · ").has("Ben · ");
     }
+    buyer.get(&format!("/my/tickets/{second}/resell")).await.is(200).has("<bdi>Ben</bdi> · ");
+    client.post(&format!("/api{order}/refund-request"), json!({"ticketIds": [first]})).await.is(201);
+    office.get("/refund-requests").await.is(200).has(">Ada<").has_not(">Ben<");
+    let requests = organiser.key(&["read"]).await.get("/api/refund-requests").await.is(200).body;
+    assert_eq!(json!([requests[0]["tickets"][0]["id"], requests[0]["tickets"][0]["holderName"]]), json!([first, null]));
     buyer.get(&format!("{order}/receipts")).await.has("Acme BV, Utrecht").has("Online").has_not("Card");
     let sign_in = Browser::new().get(&format!("/auth/signin?next={order}")).await;
     sign_in.has("Please do not pay again").has("The browser in which you ordered").has_not("Acme");
