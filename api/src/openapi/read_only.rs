@@ -26,7 +26,7 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("CorrectedEmail", ACCOUNT),
     ("CorrectedEmail", "roles"),
     ("DeploymentChange", "awaitsReconciliation paymentsElsewhere rejectedTokens"),
-    ("DiscountChange", "amount categories codes currency id name percent productionId"),
+    ("DiscountChange", "codes id"),
     ("EmailChange", "createdAt id roles verified version"),
     ("NewAnswer", "answeredAt closed isBuyerName question ticket wording"),
     ("NewNamedPrice", "automatic closed left needsCode"),

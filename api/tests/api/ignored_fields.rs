@@ -15,8 +15,12 @@ const FIXED: &[(&str, &str)] = &[
     // These name the question, and the example has only one.
     ("/api/orders/{id}/answers", "/0/questionId"),
     ("/api/orders/{id}/answers", "/0/ticketId"),
+    // Another currency needs an amount.
+    ("/api/organisers/me/discounts/{id}", "/currency"),
+    // A show keeps its currency.
     ("/api/shows/{id}", "/currency"),
     // The organiser has no other production.
+    ("/api/organisers/me/discounts/{id}", "/productionId"),
     ("/api/shows/{id}", "/productionId"),
     // The show is published, and its question is a choice.
     ("/api/shows/{id}", "/questions/0/kind"),

@@ -115,9 +115,11 @@ impl DiscountsPage {
         match discount.categories.as_slice() {
             [] => format!("For {events}."),
             names if self.has_category_among(names) || !self.is_here(discount) => {
-                format!("For {events}, only in: {}.", names.join(", "))
+                format!("For {events}, only in: {}", crate::sentence(names.join(", ")))
             }
-            names => format!("For {events}, only in: {}. This event has no such category.", names.join(", ")),
+            names => {
+                format!("For {events}, only in: {} This event has no such category.", crate::sentence(names.join(", ")))
+            }
         }
     }
 
