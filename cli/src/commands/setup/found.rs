@@ -2,7 +2,7 @@
 
 use futures_util::future::join_all;
 
-use super::machines::{self, Machines};
+use super::machines::Machines;
 use super::shop_file::ShopFile;
 use super::state::{Run, Task};
 use super::{apply, certificates, changes, checks, files, host, members, paths, render};
@@ -12,7 +12,7 @@ use crate::terminal;
 /// Makes a new shop, or finishes making it.
 pub async fn new_shop(run: &mut Run, file: &ShopFile, is_confirmed: bool) -> Result<(), Failure> {
     let shop = &file.shop;
-    let machines = run.machines().unwrap_or_else(|_| Machines::lone(machines::unused_broker_data()));
+    let machines = run.machines().unwrap_or_else(|_| Machines::fresh());
     files::review(run, shop, &machines)?;
     checks::changed(run, shop, false).await?;
     if run.state.task.is_none() {

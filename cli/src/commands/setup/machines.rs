@@ -47,6 +47,11 @@ impl Machines {
         Machines { me: Ipv4Addr::LOCALHOST, all: vec![Machine::at(Ipv4Addr::LOCALHOST)], broker_data }
     }
 
+    /// Returns a lone machine whose broker begins without data.
+    pub fn fresh() -> Machines {
+        Machines::lone(unused_broker_data())
+    }
+
     /// Returns three machines whose brokers are named after their addresses.
     pub fn three(me: Ipv4Addr, others: &[Ipv4Addr], broker_data: String) -> Result<Machines, Failure> {
         let mut addresses = [&[me], others].concat();

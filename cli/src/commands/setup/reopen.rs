@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::host::{self, refused};
-use super::machines::{self, Machines};
+use super::machines::Machines;
 use super::render::Part;
 use super::shop_file::{Shop, ShopFile};
 use super::state::{Run, Task};
@@ -69,7 +69,7 @@ pub async fn check_is_lone(data: &str) -> Result<(), Failure> {
 pub async fn adopt(run: &mut Run, file: &ShopFile) -> Result<(), Failure> {
     let shop = &file.shop;
     let is_begun = run.state.task == Some(Task::Adopt);
-    let machines = if is_begun { run.machines()? } else { Machines::lone(machines::unused_broker_data()) };
+    let machines = if is_begun { run.machines()? } else { Machines::fresh() };
     files::review(run, shop, &machines)?;
     checks::changed(run, shop, true).await?;
     if !is_begun {

@@ -166,7 +166,7 @@ pub async fn alone(run: &mut Run, abandons_events: bool) -> Result<(), Failure> 
     run.once("Removing the other nodes", async |_| remove_others(shop, &now).await).await?;
     if !now.is_lone() {
         say!("Sales pause while the node moves to loopback. The broker's data stays in {}.", now.broker_data);
-        run.state.machines = Some(Machines::lone(machines::unused_broker_data()));
+        run.state.machines = Some(Machines::fresh());
     }
     apply::all(run, shop).await?;
     say!("This is the shop's only machine. Shut the others down, and wipe their disks: they have its secrets.");

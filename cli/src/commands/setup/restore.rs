@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use holdfast_raft::archive::{ArchiveStore, Reach, Until};
 
 use super::host::{self, refused};
-use super::machines::{self, Machines};
+use super::machines::Machines;
 use super::shop_file::{Shop, ShopFile};
 use super::state::{Restoring, Run, Task};
 use super::{apply, changes, checks, files, paths, reopen, take_over, undo};
@@ -48,7 +48,7 @@ impl Restoring {
 pub async fn restore(run: &mut Run, file: &ShopFile, flags: Flags<'_>) -> Result<(), Failure> {
     let shop = &file.shop;
     let is_begun = run.state.task == Some(Task::Restore);
-    let machines = if is_begun { run.machines()? } else { Machines::lone(machines::unused_broker_data()) };
+    let machines = if is_begun { run.machines()? } else { Machines::fresh() };
     if !is_begun {
         changes::check_mode(run, shop).await?;
     }
@@ -149,7 +149,7 @@ async fn begin(
         may_run: !was_here && now_ms().saturating_sub(written_ms) < LATELY_MS,
     };
     run.state.restoring = Some(restoring.clone());
-    run.state.machines = Some(Machines::lone(machines::unused_broker_data()));
+    run.state.machines = Some(Machines::fresh());
     run.state.invited = None;
     run.state.is_open = false;
     run.begin(Task::Restore)?;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::host::{self, refused};
-use super::machines::{self, Machines};
+use super::machines::Machines;
 use super::render::Readers;
 use super::shop_file::{Shop, ShopFile};
 use super::state::{Former, Run, Task};
@@ -108,7 +108,7 @@ pub async fn undo(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
         // Its own store may be another one. If that has a record against it, its node says so.
         let _ = give_up(None, former_cluster.as_deref()).await;
         run.state.registered = former.registered.clone();
-        run.state.machines = former.machines.clone().or_else(|| Some(Machines::lone(machines::unused_broker_data())));
+        run.state.machines = former.machines.clone().or_else(|| Some(Machines::fresh()));
         Ok(())
     })
     .await?;
