@@ -21,7 +21,7 @@ fi
 log="$CARGO_TARGET_DIR/test-logs/$name.log"
 mkdir -p "${log%/*}"
 code=0
-PATH="$PATH:$CARGO_TARGET_DIR/tools/nextest/bin" PROPTEST_RNG_SEED=$seed \
+PATH="$PATH:$CARGO_TARGET_DIR/tools/cargo-nextest/bin" PROPTEST_RNG_SEED=$seed \
     cargo nextest run --color never --profile "$name" "$@" 2>&1 | tee "$log" || code=$?
 
 echo "The slowest tests of $log:"

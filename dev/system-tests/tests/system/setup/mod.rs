@@ -141,6 +141,29 @@ fn a_target_directory_that_cannot_be_written_is_named() {
 }
 
 #[test]
+fn the_broker_on_the_path_is_used_and_a_missing_one_is_named_with_its_command() {
+    let dir = TestDir::new();
+    let release = dir.path().join("os-release");
+    fs::write(&release, "ID=fedora\n").expect("written");
+    let programs = programs_without(dir.path(), &["apt*", "nats-server"]);
+    let tools = dir.path().join("tools");
+    let install = || {
+        let mut script = Command::new(programs.join("sh"));
+        script.arg(Path::new(SCRIPTS).join("tools.sh")).arg(&tools).arg("run").env_clear().env("PATH", &programs);
+        script.env("HOLDFAST_OS_RELEASE", &release).output().expect("a shell")
+    };
+    // The script also looks where Debian's package installs it.
+    if !Path::new("/usr/sbin/nats-server").exists() {
+        let output = install();
+        assert_eq!(output.status.code(), Some(1));
+        assert!(text(&output.stderr).contains("sudo dnf install nats-server"), "{}", text(&output.stderr));
+    }
+    fake(&programs, "nats-server", "exit 0");
+    assert!(install().status.success());
+    assert_eq!(fs::read_link(tools.join("system/nats-server")).expect("a link"), programs.join("nats-server"));
+}
+
+#[test]
 fn sudo_without_a_terminal_is_named_with_its_command() {
     let dir = TestDir::new();
     let release = dir.path().join("os-release");
