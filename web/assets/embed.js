@@ -13,13 +13,13 @@
   // The site's font and colours stay.
   const STYLE = `
     .holdfast-rows { list-style: none; margin: 1em 0; padding: 0; }
-    .holdfast-rows > li { margin: 0; padding: 0; border-bottom: 1px solid color-mix(in srgb, currentColor 25%, transparent); }
+    .holdfast-rows > li { display: block; margin: 0; padding: 0; border-bottom: 1px solid color-mix(in srgb, currentColor 25%, transparent); }
     .holdfast-rows a { display: flex; flex-wrap: wrap; align-items: baseline; gap: 0.25em 1em; padding: 0.75em 0; text-decoration: none; }
     .holdfast-main { flex: 1 1 10em; min-width: 0; overflow-wrap: anywhere; }
     .holdfast-title { display: block; font-weight: bold; text-decoration: underline; }
     .holdfast-detail { display: block; }
     .holdfast-status { padding: 0 0.6em; border: 1px solid; border-radius: 1em; }
-    .holdfast-price { font-weight: bold; }`;
+    .holdfast-price { margin-inline-start: auto; font-weight: bold; }`;
   const shop = new URL(/** @type {HTMLScriptElement} */ (document.currentScript).src).origin;
 
   /**
@@ -47,7 +47,7 @@
     const anchor = element("a", "link", main, ...text("status"), ...text("price"));
     const code = new URL(link.href).searchParams.get("code");
     anchor.setAttribute("href", shop + row.path + (code ? `?${new URLSearchParams({ code })}` : ""));
-    anchor.setAttribute("target", link.target);
+    if (link.target) anchor.setAttribute("target", link.target);
     return element("li", "row", anchor);
   }
 
@@ -111,8 +111,10 @@
     const fresh = [...links].filter((link) => link.origin === shop && !link.holdfast);
     for (const link of fresh) {
       link.holdfast = true;
-      // Site builders put a snippet into a frame, in which the shop does not open.
-      link.target ||= "_top";
+      // Site builders put a snippet into a frame. The shop does not open there, and a sandbox forbids `_top`.
+      if (window.top !== window) link.target ||= "_blank";
+      // A page that restores its saved HTML brings old rows.
+      if (link.previousElementSibling?.matches(".holdfast-list")) link.previousElementSibling.remove();
       follow(link);
     }
     // A Content-Security-Policy allows such a sheet. A browser without them shows a plain list.

@@ -1,12 +1,15 @@
 //! An organiser's own page: their name, logo, coming events and legal details.
 
 use askama::Template;
-use axum::extract::Path;
+use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_api::model::organisers::SellerView;
+use http::Uri;
+use serde::Deserialize;
 
 use super::catalogue::Catalogue;
-use crate::client::api::{encoded, read_or_stale};
+use super::shows::code::CODE;
+use crate::client::api::{encoded, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::Card;
@@ -25,18 +28,31 @@ struct OrganiserPage {
     is_cut: bool,
 }
 
-/// `GET /organisers/{id}`
-pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+#[derive(Default, Deserialize)]
+struct CodeQuery {
+    code: String,
+}
+
+/// Returns a card whose links have this query.
+fn with_query(card: Card, query: &str) -> Card {
+    let dates = card.dates.into_iter().map(|date| with_query(date, query)).collect();
+    Card { path: card.path + query, dates, ..card }
+}
+
+/// `GET /organisers/{id}`. Its links pass a `code` on to the shows, which check it.
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     // `me` would be the visitor's private profile.
     let id = id.parse::<holdfast_ledger::id::UserId>().map_err(|_| PageError::no_page())?.to_string();
     let seller = read_or_stale(&visit.api, &format!("/api/organisers/{}", encoded(&id)), &[]).await?.json()?;
     let catalogue = Catalogue::of(&visit, &[("organiser", &id)]).await?;
     let catalogue = catalogue.ok_or_else(PageError::no_page)?;
     let productions = catalogue.productions("", "", "");
+    let Query(CodeQuery { code }) = Query::try_from_uri(&uri).unwrap_or_default();
+    let cards = productions.iter().take(CARDS_MAX).filter_map(|dates| Card::of_production(dates));
     ok(&OrganiserPage {
         chrome: Chrome::new(&visit, "home").paused(catalogue.paused),
         seller,
-        cards: productions.iter().take(CARDS_MAX).filter_map(|dates| Card::of_production(dates)).collect(),
+        cards: cards.map(|card| with_query(card, &query(&[(CODE, &code)]))).collect(),
         is_cut: catalogue.is_cut || productions.len() > CARDS_MAX,
     })
 }

@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 
+use super::all_dates::other_dates;
 use super::show::own;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
@@ -15,6 +16,8 @@ use crate::ui::visit::Visit;
 struct SnippetsPage {
     chrome: Chrome,
     show: Show,
+    /// The page of a published date, if there is one. A draft has no public list of dates, and may be deleted.
+    public_date: Option<String>,
 }
 
 impl SnippetsPage {
@@ -23,7 +26,11 @@ impl SnippetsPage {
         let organiser = self.show.organiser_id.as_ref().filter(|_| self.show.seller.is_some());
         let mut snippets = vec![
             ("prices", "This date, with its prices", self.show.path()),
-            ("dates", "All dates of this event", format!("{}/dates", self.show.path())),
+            (
+                "dates",
+                "All dates of this event",
+                format!("{}/dates", self.public_date.clone().unwrap_or(self.show.path())),
+            ),
         ];
         snippets.extend(organiser.map(|id| ("events", "All your events", format!("/organisers/{id}"))));
         snippets
@@ -33,5 +40,7 @@ impl SnippetsPage {
 /// `GET /sell/shows/{id}/embed`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
-    ok(&SnippetsPage { chrome: Chrome::new(&visit, "sell"), show })
+    let others = if show.is_draft() { other_dates(&visit, &show, 0).await? } else { Vec::new() };
+    let public_date = others.iter().chain([&show]).find(|date| !date.is_draft()).map(Show::path);
+    ok(&SnippetsPage { chrome: Chrome::new(&visit, "sell"), show, public_date })
 }

@@ -43,7 +43,7 @@ impl Subject {
             Subject::Dates(id) => {
                 let show = Show::read(api, &id.to_string()).await?;
                 let response = api.get(dates::path(&show, now_ms, DATES_MAX, "")).send().await?;
-                dates::listed(&show, &response)
+                dates::listed(&show, now_ms, &response)
             }
             Subject::Organiser(id) => {
                 // The list alone would be empty for an organiser who has no page.

@@ -1,10 +1,12 @@
 //! The rows that the embedded script shows, with finished texts.
 
 use holdfast_language::t;
+use holdfast_ledger::show_times::lasts_several_days;
 use serde::Serialize;
 
 use crate::shop::shows::kinds::Kind;
 use crate::ui::views::{Card, Category, Closed, Show, in_one_line};
+use crate::ui::when::MomentExt;
 
 /// A link to the page of a show. All its texts but the title may be empty.
 #[derive(Clone, Serialize)]
@@ -22,6 +24,17 @@ fn has_prices(show: &Show) -> bool {
     matches!(show.closed, None | Some(Closed::NotStarted))
 }
 
+/// Returns the start of a show, with its end if it lasts several days.
+fn period(show: &Show) -> String {
+    let start = show.starts().local;
+    match show.starts_at.ms().zip(show.ends_ms()) {
+        Some((starts_ms, ends_ms)) if lasts_several_days(starts_ms, ends_ms) => {
+            format!("{start} – {}", show.end_label())
+        }
+        _ => start,
+    }
+}
+
 impl Row {
     /// Returns the row of a show among other events.
     pub fn of_show(show: &Show) -> Row {
@@ -29,7 +42,7 @@ impl Row {
         Row {
             path: card.path,
             title: card.name,
-            detail: in_one_line(&[card.starts.local, card.venue]),
+            detail: in_one_line(&[period(show), card.venue, show.move_label()]),
             status: card.tag.map(|tag| tag.words).unwrap_or_default(),
             price: if has_prices(show) { card.price } else { String::new() },
         }
@@ -37,7 +50,7 @@ impl Row {
 
     /// Returns the row of a show among the dates of its production.
     pub fn of_date(show: &Show) -> Row {
-        Row { title: show.starts().local, detail: show.place(), ..Row::of_show(show) }
+        Row { title: period(show), detail: in_one_line(&[show.place(), show.move_label()]), ..Row::of_show(show) }
     }
 
     /// Returns the row of a show, and one for each price on its page. An open show has only its lowest price.
@@ -50,13 +63,14 @@ impl Row {
     }
 
     fn of_prices(show: &Show, category: &Category) -> Vec<Row> {
-        let status = category.counts.shortage().or(category.counts.is_scarce().then(|| t!("few-left")));
+        let shortage = category.counts.shortage();
+        let status = shortage.or(category.counts.is_scarce().then(|| t!("few-left")));
         let row = |kind: Kind| Row {
             path: show.path(),
             // The note of a closed price says why it is closed.
-            status: status.filter(|_| kind.is_open()).unwrap_or_default().into(),
+            status: status.filter(|_| kind.is_open() || shortage.is_some()).unwrap_or_default().into(),
             title: in_one_line(&[category.name.clone(), kind.name]),
-            detail: kind.note,
+            detail: if shortage.is_some() { String::new() } else { kind.note },
             price: kind.price,
         };
         Kind::of(show, category).into_iter().map(row).collect()

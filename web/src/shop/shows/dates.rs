@@ -15,6 +15,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::{Card, Show};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 /// The dates on one page of the whole list.
 const ROWS: &str = "50";
@@ -32,23 +33,26 @@ pub async fn coming(
         true => visit.api.get(path).uncounted().send().await?.into(),
         false => visit.shared_response(&path).await?,
     };
-    Ok((listed(show, &response)?, response.next_cursor()))
+    Ok((listed(show, visit.now_ms(), &response)?, response.next_cursor()))
 }
 
-/// Returns the API's path for the next `limit` dates.
+/// Returns the API's path for the next `limit` dates. They include those that have begun and still sell, unless they sell
+/// for longer after their start than this show.
 pub fn path(show: &Show, now_ms: u64, limit: &str, cursor: &str) -> String {
-    let now = moment::rfc3339(now_ms).unwrap_or_default();
+    let selling_ms = show.sale_ends_at.and_then(|end| end.ms()?.checked_sub(show.starts_at.ms()?)).unwrap_or_default();
+    let from = moment::rfc3339(now_ms.saturating_sub(selling_ms)).unwrap_or_default();
     let (list, name) = match show.is_organised() {
         true => (format!("/api{}/dates", show.path()), ""),
         false => ("/api/shows".to_string(), show.name.as_str()),
     };
-    format!("{list}{}", query(&[("name", name), ("from", now.as_str()), ("limit", limit), ("cursor", cursor)]))
+    format!("{list}{}", query(&[("name", name), ("from", from.as_str()), ("limit", limit), ("cursor", cursor)]))
 }
 
 /// Returns the dates in the API's response that buyers see.
-pub fn listed(show: &Show, response: &ApiResponse) -> Result<Vec<Show>, PageError> {
+pub fn listed(show: &Show, now_ms: u64, response: &ApiResponse) -> Result<Vec<Show>, PageError> {
     let mut dates: Vec<Show> = response.json()?;
-    let is_listed = |date: &Show| !(date.is_deserted() || date.is_draft() || date.is_cancelled());
+    let is_over = |date: &Show| date.closed.is_some() && date.starts_at.ms() < Some(now_ms);
+    let is_listed = |date: &Show| !(date.is_deserted() || date.is_draft() || date.is_cancelled() || is_over(date));
     dates.retain(|date| date.production_id == show.production_id && is_listed(date));
     Ok(dates)
 }

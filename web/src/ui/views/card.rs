@@ -84,6 +84,12 @@ impl Card {
         })
     }
 
+    /// Returns the page with all its dates. That keeps a code in the query of its path.
+    pub fn all_dates(&self) -> String {
+        let (page, query) = self.path.split_at(self.path.find('?').unwrap_or(self.path.len()));
+        format!("{page}/dates{query}")
+    }
+
     /// Returns whether its dates start at different times of day, so that each has to name its own.
     pub fn has_several_times(&self) -> bool {
         self.dates.iter().any(|date| date.starts.clock != self.starts.clock)

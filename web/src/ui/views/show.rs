@@ -158,6 +158,7 @@ pub struct Show {
     pub starts_at: Moment,
     pub doors_at: Option<Moment>,
     pub sale_starts_at: Option<Moment>,
+    pub sale_ends_at: Option<Moment>,
     pub closed: Option<Closed>,
     /// Orders need a pass from its waiting room.
     pub waiting_room: bool,
@@ -240,6 +241,7 @@ impl From<ShowView<'static>> for Show {
             starts_at: view.starts_at,
             doors_at: view.doors_at,
             sale_starts_at: view.sale_starts_at,
+            sale_ends_at: view.sale_ends_at,
             closed: view.closed,
             waiting_room: view.waiting_room,
             accepts_codes: view.accepts_codes,

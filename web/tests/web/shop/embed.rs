@@ -3,9 +3,10 @@
 use std::time::Duration;
 
 use axum::body::Body;
+use holdfast_intake::moment::rfc3339;
 use holdfast_ledger::entities::ShopSetting;
 use holdfast_testkit::client::{Client, NO_SUCH_ID, nobody};
-use holdfast_testkit::clock::advance;
+use holdfast_testkit::clock::{advance, now_ms};
 use holdfast_testkit::network::{self, SHARED_URL};
 use holdfast_testkit::shows::Show;
 use holdfast_testkit::world::{World, limited, with_flags};
@@ -35,6 +36,7 @@ async fn gala(organiser: &Client, fields: Value) -> Show {
 
 #[tokio::test(start_paused = true)]
 async fn a_show_has_its_public_prices_and_follows_its_changes() {
+    const MOVED: &str = "Gala|Sun 28 Jun 2099, 19:00 · Town Hall · Was Sat 27 Jun 2099, 20:00";
     let mut show = gala(&Client::new().await, json!({})).await;
     let prices = json!([{"name": "Reduced", "price": 12}, {"name": "Crew", "price": 1, "code": "BACKSTAGE"}]);
     let floor = show.category(json!({"name": "Floor", "price": 30, "capacity": 1, "prices": prices})).await;
@@ -58,9 +60,9 @@ async fn a_show_has_its_public_prices_and_follows_its_changes() {
     show.order(&Client::new().await, json!({"quantity": 1, "categoryId": floor})).await.is(201);
     assert_eq!(rows(&nobody(), &page).await[1], "Floor||Sold out for now|$30.00");
     show.send("POST", "/move", json!({"startsAt": "2099-06-28T19:00:00Z"})).await.is(202);
-    assert_eq!(rows(&nobody(), &page).await[0], "Gala|Sun 28 Jun 2099, 19:00 · Town Hall||");
+    assert_eq!(rows(&nobody(), &page).await[0], format!("{MOVED}||"));
     show.send("POST", "/cancel", Value::Null).await.is(202);
-    assert_eq!(rows(&nobody(), &page).await, ["Gala|Sun 28 Jun 2099, 19:00 · Town Hall|Cancelled|"]);
+    assert_eq!(rows(&nobody(), &page).await, [format!("{MOVED}|Cancelled|")]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -101,6 +103,21 @@ async fn lists_have_up_to_fifty_dates_without_drafts_and_cancelled_ones() {
     for unknown in [format!("organisers/{NO_SUCH_ID}"), "organisers/me".into(), format!("shows/{NO_SUCH_ID}/dates")] {
         nobody().get(&format!("/embed/en/{unknown}")).await.is(404);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_festival_is_listed_with_its_end_for_as_long_as_it_sells() {
+    let in_minutes = |minutes: u64| rfc3339(now_ms() + minutes * 60_000).unwrap();
+    let times = json!({"startsAt": in_minutes(1), "saleEndsAt": in_minutes(3), "endsAt": in_minutes(4_000)});
+    let mut show = gala(&Client::new().await, times).await;
+    show.category(json!({"name": "Field", "price": 30, "capacity": 9})).await;
+    show.publish().await;
+    let page = format!("/shows/{}/dates", show.id);
+    advance(Duration::from_secs(120)).await;
+    let running = rows(&nobody(), &page).await;
+    assert!(running.len() == 1 && running[0].contains(" – ") && running[0].ends_with("from $30.00"), "{running:?}");
+    advance(Duration::from_secs(60)).await;
+    assert_eq!(rows(&nobody(), &page).await, [""; 0]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -183,13 +200,21 @@ async fn only_misses_count_against_an_address() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_back_office_offers_all_events_only_with_a_profile() {
+async fn the_back_office_offers_links_that_visitors_can_open() {
     let (office, mut organiser) = Browser::with_client().await;
-    let show = Show::draft(&organiser, json!({})).await;
+    let mut show = gala(&organiser, json!({})).await;
     let page = format!("/sell/shows/{}/embed", show.id);
     let dates = format!("/shows/{}/dates\"&gt;Tickets", show.id);
     office.get(&page).await.is(200).has(&dates).has("This date is a draft").has_not("/organisers/");
     organiser.put("/api/organisers/me", json!({"name": "Riverside Players"})).await.is(200);
-    office.get(&page).await.has(&format!("/organisers/{}\"&gt;Tickets", organiser.user_id().await));
+    let own_page = format!("/organisers/{}", organiser.user_id().await);
+    office.get(&page).await.has(&format!("{own_page}\"&gt;Tickets"));
+
+    let production = show.send("GET", "", Value::Null).await.body["productionId"].clone();
+    let mut other = gala(&organiser, json!({"productionId": production, "startsAt": "2099-07-01T20:00"})).await;
+    other.category(json!({"name": "Floor", "price": 30, "capacity": 9})).await;
+    other.publish().await;
+    office.get(&page).await.has(&dates.replace(&show.id, &other.id)).has_not(&dates);
+    Browser::new().get(&format!("{own_page}?code=A%26B")).await.has(&format!("/shows/{}?code=A%26B\"", other.id));
     assert_ne!(Browser::signed_up().await.0.get(&page).await.status, 200);
 }

@@ -171,3 +171,16 @@ async fn after_errors_the_link_remains_and_the_script_backs_off() {
     assert_eq!(browser.run("return sent").await, 1);
     browser.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn in_a_site_builders_sandbox_the_links_open_a_new_tab() {
+    let shop = Storefront::open(1).await;
+    let ([page, _], api) = (two_dates(&shop).await, &shop.cluster.urls()[0]);
+    let snippet = format!("<a data-holdfast href='{api}{page}'>Tickets</a><script src='{api}/embed.js'></script>");
+    let frame =
+        format!("<iframe sandbox='allow-scripts allow-same-origin allow-popups' srcdoc=\"{snippet}\"></iframe>");
+    let browser = visitor(&shop, &own_site(&shop, &frame).await, DESK).await;
+    let targets = "[...frames[0].document.links].map((link) => link.target).join()";
+    browser.wait_for_script(&format!("return {targets} === '_blank,_blank,_blank'")).await;
+    browser.close().await;
+}
