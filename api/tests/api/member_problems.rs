@@ -225,3 +225,22 @@ async fn a_voter_gets_no_transfer_while_its_new_connections_reach_no_quorum() {
     after(&app, 5, &["link_fails"]).await;
     transfer(0).await.unwrap();
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_voter_that_only_hears_its_leader_lacks_links() {
+    let mut cluster = Cluster::of_three().await;
+    cluster.nodes[0].change(Change::Transfer { to: cluster.id(1) }, None).await.unwrap();
+    cluster.monitor(0, settings());
+    *cluster.uplink.unreachable.lock().unwrap() = "follower-1:4000 follower-2:4000".into();
+    sleep(Duration::from_secs(45)).await;
+    // The restarts close the voter's last connections, so it can ask nobody whether the others are down.
+    for at in [2, 1] {
+        cluster.nodes[at].shutdown().await;
+        cluster.restart(at).await;
+        sleep(Duration::from_secs(30)).await;
+    }
+    let kinds: Vec<_> = cluster.nodes[0].problems().iter().map(|problem| problem.kind.name()).collect();
+    assert!(kinds.contains(&"link_fails"), "{kinds:?}");
+    let transfer = cluster.nodes[1].change(Change::Transfer { to: cluster.id(0) }, None).await.map(drop);
+    assert_eq!(transfer, Err(ChangeRefusal::NoLinks { node_id: cluster.id(0) }.into()));
+}

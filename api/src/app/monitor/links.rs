@@ -55,6 +55,7 @@ pub(super) async fn watch(app: &App) {
 async fn is_down(node: &Node, id: NodeId) -> bool {
     let reaching = node.members_that_reach(id).await;
     let status = node.status();
-    let is_led = status.leader.is_some_and(|leader| reaching.contains(&leader) || leader == id && !reaching.is_empty());
+    // A node without any connection of its own can ask nobody, but still gets its leader's heartbeats.
+    let is_led = status.leader.is_some_and(|leader| reaching.contains(&leader) || leader == id);
     !is_led && !reaching.contains(&status.node_id)
 }

@@ -55,7 +55,8 @@ pub(super) async fn check(app: &App) {
     let lost = app.settings.events.as_ref().and_then(|events| events.relay().lost_lately()).map(|events| {
         format!(
             "Emails or webhooks may be missing, because the broker has lost or changed {events}. Send the tickets of such \
-             an order again, and check the broker's disk; `holdfast events check` lists all differences."
+             an order again, and check the broker's disk; `holdfast events check` lists all differences. This problem ends \
+             an hour after it was found."
         )
     });
     app.observe(ProblemKind::EventsLost, Duration::ZERO, lost);
