@@ -91,8 +91,7 @@ pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
     payments_troubled, sales_of_seller, users_by_email,
 };
-pub(crate) use orders::is_replaceable;
-pub use orders::{order, orders_of_user, payment, payments_open, tickets_to_replace, unseen_changes};
+pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use organisers::{
     Organisers, door_of_user, issues_for_approved, may, memberships, organiser_logo, organiser_logo_file, organisers,
     permit, profile, seller_of, staff, staff_member, test_email, workplace,
@@ -145,4 +144,5 @@ pub use transfers::{
 
 #[cfg(test)]
 mod tests;
-pub use visitors::{UnpaidTickets, is_email_withheld, unpaid_tickets, visitor_quotas};
+pub(crate) use visitors::is_replaceable;
+pub use visitors::{UnpaidTickets, is_email_withheld, tickets_to_replace, unpaid_tickets, visitor_quotas};

@@ -1,6 +1,7 @@
-//! Queries for the limits of one visitor.
+//! Queries for the limits of one visitor, and for their unpaid orders.
 
-use crate::entities::{Order, User, VisitorQuotas};
+use super::tickets::ticket_required;
+use crate::entities::{Order, OrderStatus, Show, Ticket, User, VisitorQuotas};
 use crate::id::{OrderId, ShowId, UserId};
 use crate::limits::LOCKS_PER_USER_MAX;
 use crate::state::State;
@@ -28,7 +29,7 @@ pub fn is_email_withheld<S: Read>(state: &State<S>, order: OrderId) -> Result<bo
 }
 
 /// Returns the orders that hold tickets for a user, or for a guest's companions.
-pub(super) fn live_orders<S: Read>(state: &State<S>, id: UserId, user: &User) -> Result<Vec<OrderId>, StoreError> {
+fn live_orders<S: Read>(state: &State<S>, id: UserId, user: &User) -> Result<Vec<OrderId>, StoreError> {
     let mut locks = user.locks.clone();
     for companion in user.companions() {
         locks.extend(super::user(state, *companion)?.into_iter().flat_map(|it| it.locks));
@@ -62,4 +63,32 @@ pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<Unpai
         unpaid.push(UnpaidTickets { show, count: party.quantity, is_awaited: true });
     }
     Ok(unpaid)
+}
+
+/// Returns whether an order is of the kind that its buyer's next one for the same production replaces.
+pub(crate) fn is_replaceable<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<bool, StoreError> {
+    Ok(order.status == OrderStatus::Created && !order.is_hold() && !super::is_from_waiting_list(state, id)?)
+}
+
+/// Returns the tickets that a user gives up if they order in an organised show with `ReplaceOrder`.
+pub fn tickets_to_replace<S: Read>(state: &State<S>, id: UserId, show: &Show) -> Result<Vec<Ticket>, StoreError> {
+    let Some((user, production)) = super::user(state, id)?.zip(show.production()) else { return Ok(Vec::new()) };
+    let mut replaced = Vec::new();
+    for order_id in live_orders(state, id, &user)? {
+        let order: Order = state.row_required(Table::Orders, order_id.as_bytes())?;
+        // The reader of a companion's address places orders of their own later.
+        let is_own = order.user == id || order_id.0 < order.user.0;
+        let mut is_replaced = is_own && is_replaceable(state, order_id, &order)?;
+        let mut tickets = Vec::new();
+        for line in &order.lines {
+            let ticket = ticket_required(state, line.ticket)?;
+            let date = ticket.show.map_or(Ok(None), |date| super::show(state, date))?;
+            is_replaced &= date.and_then(|date| date.production()) == Some(production);
+            tickets.push(ticket);
+        }
+        if is_replaced {
+            replaced.append(&mut tickets);
+        }
+    }
+    Ok(replaced)
 }

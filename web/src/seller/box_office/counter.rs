@@ -6,6 +6,7 @@ use axum::response::Response;
 use holdfast_api::for_pages::IDEMPOTENCY_REPLAYED;
 use holdfast_api::model::prices::PriceClosed;
 use holdfast_intake::moment;
+use holdfast_language::sentence;
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
@@ -271,7 +272,7 @@ async fn with_proposal(visit: &Visit, id: &str, form: &Form, alert: &str) -> Res
     match proposal::seats_for(visit, &shown.show, form).await {
         Ok(proposed) => ok(&CounterPage { proposed: Some(proposed), alert: alert.into(), ..shown }),
         Err(error) if error.is_correctable() => {
-            page(error.status, &CounterPage { alert: crate::sentence(error.message()), ..shown })
+            page(error.status, &CounterPage { alert: sentence(error.message()), ..shown })
         }
         Err(error) => Err(error),
     }

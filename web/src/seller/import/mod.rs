@@ -22,6 +22,7 @@ use holdfast_intake::file::{self, Limits, Listing, Options};
 use holdfast_intake::moment::{DateOrder, Zone};
 use holdfast_intake::price::DecimalMark;
 use holdfast_intake::sales::shows_sales;
+use holdfast_language::sentence;
 use holdfast_ledger::limits::BULK_TICKETS_MAX;
 use holdfast_ledger::money::Currency;
 use http::{StatusCode, header};
@@ -205,7 +206,7 @@ impl Upload {
         let posted = form.clone();
         let upload = match off_thread(pages, visit, move || read(&posted).map(Upload::of)).await {
             Ok(Ok(upload)) => upload,
-            Ok(Err(error)) => return Err(Box::new((StatusCode::BAD_REQUEST, shown(crate::sentence(error))))),
+            Ok(Err(error)) => return Err(Box::new((StatusCode::BAD_REQUEST, shown(sentence(error))))),
             Err(error) => return Err(Box::new((error.status, shown(error.message().into())))),
         };
         let Some(missing) = upload.listing.missing.first() else { return Ok(upload) };

@@ -6,6 +6,7 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api::model::discounts::{CodeView, DiscountView};
 use holdfast_intake::moment;
 use holdfast_intake::text::guard_formula;
+use holdfast_language::sentence;
 use holdfast_ledger::identity::normalised;
 use http::{Uri, header};
 use serde_json::json;
@@ -115,10 +116,10 @@ impl DiscountsPage {
         match discount.categories.as_slice() {
             [] => format!("For {events}."),
             names if self.has_category_among(names) || !self.is_here(discount) => {
-                format!("For {events}, only in: {}", crate::sentence(names.join(", ")))
+                format!("For {events}, only in: {}", sentence(names.join(", ")))
             }
             names => {
-                format!("For {events}, only in: {} This event has no such category.", crate::sentence(names.join(", ")))
+                format!("For {events}, only in: {} This event has no such category.", sentence(names.join(", ")))
             }
         }
     }

@@ -5,6 +5,7 @@ use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::shows::MovedSeats;
 use holdfast_intake::seats;
+use holdfast_language::sentence;
 use holdfast_ledger::identity::normalised;
 use serde_json::json;
 
@@ -58,7 +59,7 @@ async fn move_all(visit: &Visit, show: &Show, form: &Form) -> Result<String, Pag
         match move_on(visit, &own(visit, &date.id).await?, name, form).await {
             Ok(more) => (moved, stayed) = (moved + more.moved, stayed + more.stayed),
             Err(error) if error.is_correctable() => {
-                notes += &format!(" Not on {}: {}", date.starts().local, crate::sentence(error.message()))
+                notes += &format!(" Not on {}: {}", date.starts().local, sentence(error.message()))
             }
             Err(error) => return Err(error),
         }
