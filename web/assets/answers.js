@@ -2,6 +2,7 @@
 //
 //   form[data-keeps=SHOW]   the checkout
 //     [data-question=ID]    the field of an answer. A new order has other tickets, so those of one question count in turn.
+//     [name=email]          a guest's address, which is kept like an answer
 
 const ANSWERS = "answers";
 
@@ -11,10 +12,10 @@ const ANSWERS = "answers";
  */
 function answerFields() {
   const form = document.querySelector("form[data-keeps]");
-  const fields = /** @type {HTMLInputElement[]} */ ([...(form?.querySelectorAll("[data-question]") ?? [])]);
+  const fields = /** @type {HTMLInputElement[]} */ ([...(form?.querySelectorAll("[data-question], [name=email]") ?? [])]);
   return fields.map((field) => {
     const turn = fields.filter((other) => other.dataset.question === field.dataset.question).indexOf(field);
-    return [`${form?.getAttribute("data-keeps")} ${field.dataset.question} ${turn}`, field];
+    return [`${form?.getAttribute("data-keeps")} ${field.dataset.question ?? field.name} ${turn}`, field];
   });
 }
 

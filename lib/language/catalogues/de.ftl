@@ -268,6 +268,7 @@ event-instead-of = statt
 event-price-instead-of = { $price } statt { $before }
 event-code-not-for-waiting = Ihr Code gilt nicht für Tickets von der Warteliste.
 order-code-lowers-nothing = Dieser Code senkt den Preis dieser Tickets nicht.
+order-code-after-price-change = Seit der Auswahl dieser Tickets hat sich ein Preis geändert, daher lässt sich der Code nicht mehr anwenden. Die Tickets bleiben zum hier gezeigten Preis reserviert.
 discount-name = Rabatt: { $name }
 remove-it = Entfernen
 event-do-code = Haben Sie einen Code?

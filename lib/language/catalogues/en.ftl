@@ -265,6 +265,7 @@ event-instead-of = instead of
 event-price-instead-of = { $price } instead of { $before }
 event-code-not-for-waiting = Your code does not apply to tickets from the waiting list.
 order-code-lowers-nothing = This code does not lower the price of these tickets.
+order-code-after-price-change = A price has changed since you chose these tickets, so the code cannot be added. Your tickets stay held at the price shown here.
 discount-name = Discount: { $name }
 remove-it = Remove it
 event-do-code = Do you have a code?

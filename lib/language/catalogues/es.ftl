@@ -276,6 +276,7 @@ event-instead-of = en lugar de
 event-price-instead-of = { $price } en lugar de { $before }
 event-code-not-for-waiting = Tu código no se aplica a las entradas de la lista de espera.
 order-code-lowers-nothing = Este código no rebaja el precio de estas entradas.
+order-code-after-price-change = Un precio ha cambiado desde que se eligieron estas entradas, así que no se puede añadir el código. Las entradas siguen reservadas al precio que se muestra aquí.
 discount-name = Descuento: { $name }
 remove-it = Quitarlo
 event-do-code = ¿Tienes un código?

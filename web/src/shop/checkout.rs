@@ -55,6 +55,10 @@ impl Checkout {
                 Some(Show { seller: Some(profile), .. }) => named(&profile.name),
                 Some(show) if !show.organiser_name.is_empty() => named(&show.organiser_name),
                 Some(_) => message("order-sold-by-the-organiser"),
+                // The order has several dates.
+                None if order.tickets.iter().all(|line| line.category.category_id.is_some()) => {
+                    message("order-sold-by-the-organiser")
+                }
                 None => message("order-sold-by-private-seller"),
             },
             profile: organised.and_then(|show| show.seller.clone()),

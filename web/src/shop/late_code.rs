@@ -88,7 +88,12 @@ pub async fn apply(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
     match order_again(&visit, &own_order(&visit, &id).await?, &form).await {
         Err(error) if error.is_correctable() => {
             let mut page = found(&visit, &id, "").await?;
-            page.reject_code(refusal_message(&error));
+            let is_dearer = ["price_changed", "above_max_price", "price_not_available"].contains(&error.code());
+            page.reject_code(if is_dearer {
+                t!("order-code-after-price-change").into()
+            } else {
+                refusal_message(&error)
+            });
             shown(error.status, &page)
         }
         result => result,

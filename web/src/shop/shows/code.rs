@@ -130,8 +130,8 @@ async fn without_code(visit: &Visit, id: &str) -> Result<Show, PageError> {
 
 /// Returns whether the code with which a show was read opens a price or gives a discount.
 fn takes_code(show: &Show) -> bool {
-    let has_discount = show.discount.as_ref().is_some_and(|discount| discount.closed.is_none());
-    has_discount || show.categories.iter().flat_map(|category| &category.prices).any(|named| named.needs_code)
+    show.open_discount().is_some()
+        || show.categories.iter().flat_map(|category| &category.prices).any(|named| named.needs_code)
 }
 
 /// Returns another date as a code opens it, or `None` if it opens nothing there. The code is valid for one date of the

@@ -23,6 +23,8 @@ const STANDARD: &str = "standard-";
 const NAMED: &str = "named-";
 /// Starts the name of the field with a category's [`fingerprint`], in a form that has a number for each kind.
 const SEEN: &str = "seen-";
+/// The field with the prices that a discount gave when the form was shown.
+pub const SEEN_DISCOUNT: &str = "seen-discount";
 /// A price says how many tickets are left at it from this number down.
 const FEW_LEFT: u32 = 10;
 pub const PRICE_CHANGED: &str = "event-price-changed-meanwhile-nothing";
@@ -256,6 +258,15 @@ impl Choice {
     }
 }
 
+/// Checks that the organiser has not changed the discount that a form has shown. The ledger compares only the prices
+/// before a discount.
+pub fn check_discount(show: &Show, form: &Form) -> Result<(), PageError> {
+    let seen = form.get(SEEN_DISCOUNT);
+    // A code that has ended has a message of its own.
+    let is_same = seen.is_empty() || show.open_discount().is_none() || seen == show.discounted_prices();
+    if is_same { Ok(()) } else { Err(PageError::bad("price_changed", t!(PRICE_CHANGED))) }
+}
+
 /// Reads a form, and checks it against the show.
 pub async fn choice(visit: &Visit, id: &str, form: &Form) -> Result<Choice, PageError> {
     visit.begin_purchase();
@@ -263,6 +274,7 @@ pub async fn choice(visit: &Visit, id: &str, form: &Form) -> Result<Choice, Page
     if !code.problem.is_empty() {
         return Err(PageError::bad("wrong_code", code.problem));
     }
+    check_discount(&show, form)?;
     if !is_by_kind(form) && show.categories.iter().all(|category| category.id != category_id(form)) {
         return Err(PageError::bad("required", t!("event-choose-one-categories")));
     }

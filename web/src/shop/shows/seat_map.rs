@@ -10,6 +10,7 @@ use serde_json::json;
 
 use super::code::{BuyersShow, CODE, Code};
 use super::groups::lines_of;
+use super::kinds::{SEEN_DISCOUNT, check_discount};
 use super::map::SeatMap;
 use super::open::place;
 use super::seat_prices::{PRICE, SeatPrices, lacks_price, order_lines};
@@ -125,6 +126,11 @@ async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Result<R
             (shown.seat_prices, shown.asks_prices) = (prices, true);
             return ok(&shown);
         }
+    }
+    if !form.get(SEEN_DISCOUNT).is_empty()
+        && let Err(error) = check_discount(&BuyersShow::read(&visit, &id).await?.show, &form)
+    {
+        return rejected(&visit, &id, &uri, &form, error).await;
     }
     let (lines, passes_limit) = order_lines(&visit, &form, &seats).await;
     let body = json!({ "tickets": lines, CODE: form.get(CODE) });

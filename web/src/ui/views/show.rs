@@ -417,9 +417,20 @@ impl Show {
         if price.minor_in(&self.currency) == Some(0) { t!("free").into() } else { price.shown(&self.currency) }
     }
 
+    /// Returns the discount of the visitor's code, if it can be used.
+    pub fn open_discount(&self) -> Option<&ShowDiscountView> {
+        self.discount.as_ref().filter(|discount| discount.closed.is_none())
+    }
+
+    /// Returns each category's price with the visitor's code, so that a change since the buyer saw them is noticed.
+    pub fn discounted_prices(&self) -> String {
+        let price = |it: &Category| Some(format!("{}={},", it.id, it.discounted_price?.plain(&self.currency)));
+        self.categories.iter().filter_map(price).collect()
+    }
+
     /// Returns what the visitor's code takes off, as `picker.js` reads it. `None` without a discount that can be used.
     pub fn discount_json(&self) -> Option<String> {
-        let discount = self.discount.as_ref().filter(|discount| discount.closed.is_none())?;
+        let discount = self.open_discount()?;
         let mut lowered = BTreeMap::new();
         for category in self.categories.iter().filter(|category| category.sells_standard) {
             let current = category.current.iter().map(|current| (current.price, current.discounted_price));

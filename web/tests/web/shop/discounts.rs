@@ -1,5 +1,6 @@
 //! Discounts, from the organiser's page to the buyer's order and the counter.
 
+use holdfast_testkit::client::Client;
 use holdfast_testkit::shows::{Show, each, segment};
 use serde_json::{Value, json};
 
@@ -173,6 +174,30 @@ async fn the_checkout_takes_a_code_for_the_same_tickets() {
     let order = show.order(&client, json!({"parties": parties, "replace": true})).await.is(201).id();
     buyer.get(&enter(&order, "owl").await.is(303).location).await.has("Pay $70.00");
     assert_eq!(show.stock().await[1], 3);
+
+    let order = show.order(&client, json!({"quantity": 1, "categoryId": pass, "replace": true})).await.is(201).id();
+    show.send("PATCH", &format!("/categories/{pass}"), json!({"price": 45})).await.is(200);
+    enter(&order, "owl").await.has("so the code cannot be added").has("Pay $40.00");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_discount_that_changes_while_a_buyer_chooses_locks_nothing() {
+    let mut show = Show::draft(&Client::new().await, json!({})).await;
+    let stalls = show.category(json!({"name": "Stalls", "price": 60})).await;
+    show.send("POST", "/seats", json!({"segments": [segment(&stalls, "Front", "A", 9)]})).await.is(200);
+    show.publish().await;
+    let discount = json!({"name": "Friends", "percent": 50, "codes": ["owl"]});
+    let discount = format!("{DISCOUNTS}/{}", show.organiser.post(DISCOUNTS, discount).await.is(201).id());
+    let (buyer, _) = Browser::signed_up().await;
+    let (link, action) = (format!("{}?code=owl", page(&show)), format!("{}/best", page(&show)));
+    let seat = buyer.get(&link).await.after("name=\"seat\" value=\"");
+    for (percent, ticked) in [(5, ""), (10, seat.as_str())] {
+        let seen = buyer.get(&link).await;
+        show.organiser.send("PATCH", &discount, Some(json!({"percent": percent}))).await.is(200);
+        buyer.answer(seen, &action, &[("seat", ticked)]).await.is(400).has("price has changed meanwhile");
+    }
+    assert_eq!(show.stock().await[1], 0);
+    buyer.get(&buyer.hold(&link, "best").await).await.has("Pay $108.00");
 }
 
 #[tokio::test(start_paused = true)]

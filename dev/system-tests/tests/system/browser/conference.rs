@@ -119,14 +119,14 @@ async fn buy_as_firm(browser: &Browser, device: Device, page: &str) {
     taps.fill("Name on the ticket", "Ada Example").await;
     taps.pick("select[data-question]", "Vegan").await;
     browser.click(".consent input").await;
-    // The answers outlive a reload, and an order with another ticket.
+    taps.fill("Email", "ada@example.com").await;
+    // The answers and the address outlive a reload, and an order with another ticket.
     browser.reload().await;
     browser.wait_for_script("return document.querySelector('.consent input').checked").await;
     browser.go(page).await;
     super::taps::choose(browser, 2).await;
     browser.wait_for_script("return document.querySelector('.consent input').checked").await;
     taps.pick("h3:last-of-type + .field input", "Ben Sample").await;
-    taps.fill("Email", "ada@example.com").await;
     browser.run("scrollTo(0, 0)").await;
     check(browser, device, "checkout").await;
     pay(browser, "tok_visa").await;
