@@ -200,3 +200,8 @@ pub fn has_shop_cursors(version: Version) -> bool {
 pub fn has_sorted_bodies(version: Version) -> bool {
     Feature::SortedBodies.enabled(version)
 }
+
+/// Without them, every category admits on all days of its show.
+pub fn has_day_tickets(version: Version) -> bool {
+    Feature::DayTickets.enabled(version)
+}

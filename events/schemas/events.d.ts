@@ -699,6 +699,8 @@ export interface UserApiKeyCreated {
 export interface ShowCreated {
   /** The street address of the venue. */
   address?: string;
+  /** The most standing tickets on each day, in all categories together. */
+  capacity?: number;
   city?: string;
   currency: string;
   endsAt?: string;
@@ -725,6 +727,8 @@ export interface ShowCreated {
 export interface ShowUpdated {
   /** The street address of the venue. */
   address?: string;
+  /** The most standing tickets on each day, in all categories together. */
+  capacity?: number;
   city?: string;
   currency: string;
   endsAt?: string;
@@ -751,6 +755,8 @@ export interface ShowUpdated {
 export interface ShowMoved {
   /** The street address of the venue. */
   address?: string;
+  /** The most standing tickets on each day, in all categories together. */
+  capacity?: number;
   city?: string;
   currency: string;
   endsAt?: string;
@@ -778,6 +784,8 @@ export interface CategoryCreated {
   /** Present for a standing category. */
   capacity?: number;
   currency: string;
+  /** The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on. */
+  days?: Array<number>;
   id: string;
   name: string;
   /** The standard price, which each ticket takes when it is locked. */
@@ -791,11 +799,13 @@ export interface CategoryCreated {
   version: number;
 }
 
-/** The name, prices or capacity of a category changed. */
+/** The name, prices, capacity or days of a category changed. */
 export interface CategoryUpdated {
   /** Present for a standing category. */
   capacity?: number;
   currency: string;
+  /** The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on. */
+  days?: Array<number>;
   id: string;
   name: string;
   /** The standard price, which each ticket takes when it is locked. */
@@ -1071,6 +1081,8 @@ export interface UserSalesSummarised {
 export interface ShowCancelled {
   /** The street address of the venue. */
   address?: string;
+  /** The most standing tickets on each day, in all categories together. */
+  capacity?: number;
   city?: string;
   currency: string;
   endsAt?: string;
@@ -1217,6 +1229,8 @@ export interface UserTestEmailRequested {
 export interface ShowDeleted {
   /** The street address of the venue. */
   address?: string;
+  /** The most standing tickets on each day, in all categories together. */
+  capacity?: number;
   city?: string;
   currency: string;
   endsAt?: string;
@@ -1244,6 +1258,8 @@ export interface CategoryDeleted {
   /** Present for a standing category. */
   capacity?: number;
   currency: string;
+  /** The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on. */
+  days?: Array<number>;
   id: string;
   name: string;
   /** The standard price, which each ticket takes when it is locked. */

@@ -7,11 +7,10 @@
 use std::cmp::Reverse;
 
 use crate::command::{Party, Preference};
-use crate::entities::{Category, CategoryKind, Placement, PriceAccess, Segment, SegmentSeats};
+use crate::entities::{Category, CategoryKind, Placement, PriceAccess, Segment, SegmentSeats, Show};
 use crate::id::CategoryId;
 use crate::limits::{PARTY_MAX, PREFERRED_CATEGORIES_MAX, RUN_CLASSES};
-use crate::money::Currency;
-use crate::outcome::{Field, PriceRefusal, Refusal, Unavailable};
+use crate::outcome::{Closed, Field, PriceRefusal, Refusal, Unavailable};
 
 /// The number of following segments among which the rest of a row is looked for.
 const ROW_LOOKAHEAD: u32 = 4;
@@ -149,13 +148,19 @@ impl<'a> Quote<'a> {
 /// within its highest price. The second value has the name of each ticket's price.
 pub(crate) fn choose_category(
     party: &Party,
-    currency: Currency,
+    show: &Show,
     categories: &[(CategoryId, &Category)],
     access: PriceAccess,
     has_current: bool,
 ) -> Result<(CategoryId, Vec<Option<String>>), Refusal> {
     check_quantity(party.quantity)?;
-    let preferred = preferred(&party.preference, categories)?;
+    let currency = show.currency;
+    let (over, preferred): (Vec<_>, Vec<_>) = preferred(&party.preference, categories)?
+        .into_iter()
+        .partition(|(_, category)| show.is_after_days(category.days, access.now_ms()));
+    if preferred.is_empty() && !over.is_empty() {
+        return Err(Refusal::NotOnSale { show: party.show, reason: Closed::Ended });
+    }
     let names = |category| price_names(category, party.quantity, &party.price_names, access.now_ms(), has_current);
     let mut quotes: Vec<_> =
         preferred.iter().filter_map(|(id, category)| Quote::new(*id, category, names(category))).collect();
@@ -200,7 +205,7 @@ pub(crate) fn shortage<'a>(quantity: u32, mut categories: impl Iterator<Item = &
     let largest = categories.clone().map(offered).max().unwrap_or(0);
     if categories.clone().any(|category| category.stock.free >= quantity && !category.is_promised()) {
         Refusal::NoAdjacentSeats { largest }
-    } else if categories.any(|category| category.stock.free + category.stock.locked >= quantity) {
+    } else if categories.any(|category| category.unsold() >= quantity) {
         Refusal::AllHeld { largest }
     } else {
         Refusal::SoldOut { largest }
@@ -227,7 +232,7 @@ pub(crate) fn preferred<'a>(
     preference: &Preference,
     categories: &[(CategoryId, &'a Category)],
 ) -> Result<Vec<(CategoryId, &'a Category)>, Refusal> {
-    let mut open: Vec<_> = categories.iter().copied().filter(|(_, category)| !category.by_name_only).collect();
+    let mut open: Vec<_> = categories.iter().copied().filter(|(_, it)| !it.by_name_only && !it.is_add_on()).collect();
     let rank = |category: &Category| match category.kind {
         CategoryKind::Seated { best_rank, .. } => u64::from(best_rank),
         CategoryKind::Standing { .. } => u64::MAX,

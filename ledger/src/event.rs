@@ -124,6 +124,13 @@ pub enum More {
         is_unpaid: bool,
         undoes_import: bool,
     },
+    /// The days that a category names. Since version 11 of the cluster, like the next.
+    CategoryDays(crate::entities::Days),
+    /// The fields in `more`, and the capacity of a show that has one.
+    ShowCapacity {
+        capacity: u32,
+        more: Box<More>,
+    },
 }
 
 /// What has happened to a user's payouts, or to a ticket that its seller sends.

@@ -231,6 +231,10 @@ pub const DISCOUNTS_PER_ORGANISER_MAX: usize = 20_000;
 pub const PARTIES_PER_ORDER_MAX: usize = 10;
 /// The capacity of a standing category.
 pub const CAPACITY_MAX: u32 = 1_000_000;
+/// The number of standing categories that share the capacity of a show. A lock may write all their rows.
+pub const SHARING_CATEGORIES_MAX: usize = 20;
+/// The last day of a show that a category can name.
+pub const DAYS_MAX: u32 = 32;
 /// The number of seats of one show.
 pub const SEATS_PER_SHOW_MAX: u32 = 200_000;
 /// The number of sections of one show.

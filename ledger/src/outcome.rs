@@ -199,6 +199,14 @@ pub enum Field {
     Method,
     PaymentMethods,
     Questions,
+    /// The days of a category.
+    Days,
+    /// The length of a show, which a day of one of its categories exceeds.
+    NamedDay,
+    /// The two sides of an exchange, of which only one is an add-on.
+    AddOn,
+    /// The categories of a gate.
+    GateCategories,
 }
 
 /// What is wrong with a segment of a seating plan.
@@ -290,6 +298,8 @@ pub enum Bound {
     DiscountCodes,
     /// An organiser's discounts.
     Discounts,
+    /// The standing categories of a show with a capacity.
+    SharingCategories,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -623,6 +633,12 @@ pub enum Refusal {
     Discount(DiscountRefusal),
     /// The order has no receipt, or neither an answer nor a name that a receipt prints.
     NothingToCorrect,
+    /// The buyer of an add-on has no ticket of its show.
+    TicketRequired,
+    /// The gate does not admit the ticket's category.
+    OtherGate {
+        ticket: TicketId,
+    },
 }
 
 impl From<Unavailable> for Refusal {

@@ -135,6 +135,8 @@ bugs! {
     ReinstateBeyondCapacity = "reinstate-beyond-capacity",
     /// A released ticket is counted twice in its category's stock.
     ReleaseCountsTwice = "release-counts-twice",
+    /// A ticket for several days counts as free although the show's second day is full.
+    CapacityIgnoresDay = "capacity-ignores-day",
     /// Released seats are not merged with the free seats next to them.
     RunsNotMerged = "runs-not-merged",
     /// A run of free seats continues across the end of its segment.

@@ -124,6 +124,7 @@ refusal_codes! {
     GateNotFound => "gate_not_found", "There is no such gate, or the token is wrong";
     GateRevoked => "gate_revoked", "The gate's link was revoked, or its seller is banned";
     OtherShow { .. } => "other_show", "The ticket is for another show than the door's";
+    OtherGate { .. } => "other_gate", "The gate does not admit the ticket's category. An add-on needs a gate that names it";
     ScanUndone => "scan_undone", "The scan is a retry of one that was undone";
     NotAdmitted { .. } => "not_admitted", "The ticket is not used, or another scan has used it";
     ShowNotFound => "show_not_found", "There is no such show, or it is another user's draft";
@@ -139,6 +140,9 @@ refusal_codes! {
     TooMany { what: Bound::Exchanges, .. } => "too_many_exchanges", "The order has exchanged too many tickets";
     TooMany { what: Bound::Names, .. } => "too_many_names", "The show was renamed too often";
     TooMany { what: Bound::Dates, .. } => "too_many_dates", "The production has too many coming dates for one change";
+    TicketRequired => "ticket_required", "An add-on needs a ticket of its show, in the same order or already the buyer's";
+    TooMany { what: Bound::SharingCategories, .. } => "too_many_standing_categories",
+        "A show with a capacity has at most `max` standing categories, apart from add-ons";
     CategoryInUse { .. } => "category_in_use", "The category has locked or sold tickets, or waiting parties";
     DateRejects { .. } => "date_rejects_change", "The date `showId` rejects the change with `cause`; no date has changed";
     OrganiserNotApproved => "organiser_not_approved", "Only approved accounts may organise shows";

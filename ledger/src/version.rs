@@ -299,6 +299,8 @@ features! {
     FreePasses = 11,
     /// Staff correct the customer on a receipt, and a receipt keeps the labels of its customer's answers.
     ReceiptCorrections = 11,
+    /// Standing categories share a capacity, name their days, or are add-ons. Gates can name their categories.
+    DayTickets = 11,
 }
 
 impl Feature {

@@ -148,7 +148,7 @@ fn add_seat(state: &Ledger, claim: &mut Claim, id: TicketId) -> Result<(), Store
 fn share(state: &Ledger, id: ShowId, percent: u32, is_awaited: bool) -> Result<u32, StoreError> {
     let mut stocks = Vec::new();
     if let Some(show) = query::show(state, id)? {
-        stocks.extend(query::categories(state, &show)?.into_iter().map(|(_, category)| category.stock));
+        stocks.push(show.stock_of(query::categories(state, &show)?.iter().map(|(_, category)| category), |_| true));
         stocks.push(show.stock);
     }
     let counted = stocks.iter().map(|stock| if is_awaited { stock.live() } else { stock.free + stock.locked });

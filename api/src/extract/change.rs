@@ -33,7 +33,7 @@ pub async fn command(app: &App, caller: &Caller, edit: Edit) -> Result<Command, 
             return seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index));
         }
     }
-    Ok(Command::Edit { edit: Box::new(edit), tagged: Default::default() })
+    Ok(edit.into_command())
 }
 
 /// Declares the schema of a change: that of the body which creates the entity, without its required members.

@@ -7,6 +7,7 @@
 
 pub mod bookings;
 pub mod box_office;
+pub mod days;
 pub mod deliveries;
 pub mod discounts;
 pub mod held;

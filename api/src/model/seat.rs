@@ -7,6 +7,7 @@ use holdfast_ledger::id::ShowId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::model::days::DaysView;
 use crate::model::payouts::DeliveryName;
 use crate::wire::shapes::{EntityId, Time};
 
@@ -34,6 +35,8 @@ pub struct SeatView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     pub lasts_until: Option<Rfc3339>,
+    #[serde(flatten)]
+    pub admits: DaysView,
     /// The IANA name of the venue's time zone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<Cow<'a, str>>,

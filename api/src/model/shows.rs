@@ -9,6 +9,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::days::DayView;
 use super::prices::{CurrentPriceView, NamedPriceView};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 
@@ -106,6 +107,13 @@ pub struct ShowView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     pub ends_at: Option<Rfc3339>,
+    /// The first 32 days of a show that lasts more than 24 hours. Omitted in lists.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub day_times: Vec<DayView>,
+    /// The most standing tickets on each day, in all categories together.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub capacity: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     pub doors_at: Option<Rfc3339>,
@@ -137,6 +145,7 @@ pub struct ShowView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub lowest_price: Option<Price>,
+    /// Add-ons are not in these three numbers. Under a `capacity`, this is how many tickets can be sold together.
     pub free: u32,
     pub locked: u32,
     pub sold: u32,
@@ -240,7 +249,17 @@ pub struct CategoryView<'a> {
     #[schema(required = false)]
     pub next_prices: Vec<CurrentPriceView<'a>>,
     pub capacity: u32,
+    /// The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub days: Option<Vec<u32>>,
+    /// Present and true if its last day is over, while the show goes on. Only the box office still sells it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ended: Option<bool>,
+    /// The tickets that can be locked now. The show's `capacity` may lower it.
     pub free: u32,
+    /// If it shares the show's `capacity`: the tickets that would be free if all of the show's locks ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unsold: Option<u32>,
     pub locked: u32,
     pub sold: u32,
     /// The largest party that the available stock can seat together, at most 10.

@@ -10,6 +10,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::model::days::DayView;
 use crate::model::payouts::DeliveryName;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 use crate::wire::statuses;
@@ -88,6 +89,13 @@ pub struct TicketView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     pub sale_ends_at: Option<Rfc3339>,
+    /// The numbers of its show's days on which it admits. Absent for all days, and empty for an add-on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub days: Option<Vec<u32>>,
+    /// The dates and times of those days.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub day_times: Vec<DayView>,
     /// The IANA name of the venue's time zone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<Cow<'a, str>>,

@@ -103,6 +103,7 @@ const API_CODES: &[(&str, &str)] = &[
     ("not_found", "There is no such path"),
     ("order_not_complete", "The order is not paid yet"),
     ("order_not_issued", "The order comes from the shop, so only its buyer gets its codes"),
+    ("other_day", "The ticket is not for today, and `anyDay` was not sent"),
     ("outcome_unknown", "The request may have been executed; retry it with the same `Idempotency-Key`"),
     ("overloaded", "The node sheds load; nothing was done"),
     ("pass_not_found", "The caller has no live pass for the show"),

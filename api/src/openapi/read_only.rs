@@ -6,8 +6,9 @@
 use serde_json::{Value, json};
 
 const ACCOUNT: &str = "banned createdAt erased expiriesInRow guest id locksLive sessions verified version";
-const TICKET: &str = "categoryId createdAt currency detailsVersion externalId id lineLength nextPrice orderId priceVersion \
-    refunded resaleOf reservedForSeconds reservedUntil resoldAs saleEnded sellerGone showId status userId version";
+const TICKET: &str = "categoryId createdAt currency dayTimes days detailsVersion externalId id lineLength nextPrice \
+    orderId priceVersion refunded resaleOf reservedForSeconds reservedUntil resoldAs saleEnded sellerGone showId \
+    status userId version";
 
 /// The schema of a request, and its read-only fields.
 const READ_ONLY: &[(&str, &str)] = &[
@@ -21,7 +22,8 @@ const READ_ONLY: &[(&str, &str)] = &[
     ),
     (
         "CategoryChange",
-        "currentPrice discountedPrice free id keptDates largestGroup locked nextPrices seated sold version waiting",
+        "currentPrice discountedPrice ended free id keptDates largestGroup locked nextPrices seated sold unsold \
+         version waiting",
     ),
     ("CorrectedEmail", ACCOUNT),
     ("CorrectedEmail", "roles"),
@@ -47,7 +49,7 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("ShopSettingsChange", "nodeFlags"),
     (
         "ShowDetails",
-        "acceptsCodes categories closed discount free hiddenQuestions id keptDates kind locked lowestPrice moved \
+        "acceptsCodes categories closed dayTimes discount free hiddenQuestions id keptDates kind locked lowestPrice moved \
          organiserId otherDates own picture resaleOffers sections seller sold status successorId version waitingRoom",
     ),
     ("TicketChange", TICKET),

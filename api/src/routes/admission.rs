@@ -11,6 +11,7 @@ use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::GATE_CHARS_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
@@ -33,7 +34,8 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(admit), Need::Sell, Load::Exempt)
         .takes_if_match()
-        .errors(&["admission_not_found already_admitted order_not_found sent_by_seller show_cancelled"])
+        .errors(&["admission_not_found already_admitted order_not_found other_day other_gate"])
+        .errors(&["sent_by_seller show_cancelled"])
         .errors(&["ticket_exchanged ticket_listed ticket_resold ticket_transferred", ENDED_ORDERS])
         .original()
         .route(routes!(undo), Need::Sell, Load::Exempt)
@@ -55,12 +57,16 @@ struct AdmitBody<'a> {
     /// The issue in the signed ticket. Without it, a transferred ticket is rejected.
     #[schema(value_type = Option<u32>)]
     issue: Raw<'a>,
+    /// Admits a day ticket on a day that it does not name.
+    #[serde(rename = "anyDay")]
+    #[schema(value_type = Option<bool>)]
+    any_day: Raw<'a>,
 }
 
 impl Members for AdmitBody<'_> {}
 
 impl AdmitBody<'_> {
-    fn read(&self) -> Result<(OrderId, u32, String), ApiError> {
+    fn read(&self) -> Result<(OrderId, u32, String, bool), ApiError> {
         let mut errors = FieldErrors::default();
         let order = errors.require(fields::id(self.order_id), "orderId", "Send the order of the ticket");
         let gate = errors.optional(self.gate, fields::text, "gate", "Must be a string");
@@ -69,7 +75,8 @@ impl AdmitBody<'_> {
             errors.add("gate", "too_long", format!("Use at most {GATE_CHARS_MAX} characters"));
         }
         let issue = self.issue.and_then(|_| errors.number(self.issue, "issue", 0..=u32::MAX));
-        errors.settle(order.map(|order| (order, issue.unwrap_or(0), gate)))
+        let any_day = errors.flag(self.any_day, "anyDay");
+        errors.settle(order.map(|order| (order, issue.unwrap_or(0), gate, any_day)))
     }
 }
 
@@ -88,23 +95,38 @@ struct AdmissionView<'a> {
     gate: Option<&'a str>,
 }
 
-/// Rejects a ticket whose order was charged back. The ledger itself rejects refunded orders and unauthorised callers.
-async fn check_dispute(app: &App, caller: &Caller, ticket: TicketId, order: OrderId) -> Result<(), ApiError> {
-    let user = caller.signed_in.user;
+/// Returns whether a code is valid, and has not admitted anybody on the day of `now_ms`.
+pub fn would_admit(state: &Ledger, code: Code, now_ms: u64) -> Result<bool, StoreError> {
+    Ok(query::validity(state, code)?.is_ok() && query::admission_at(state, code.ticket, now_ms)?.is_none())
+}
+
+/// Returns whether a code would admit on a day that its ticket does not name.
+fn is_for_other_day(state: &Ledger, code: Code, now_ms: u64) -> Result<bool, StoreError> {
+    let named = query::ticket(state, code.ticket)?.and_then(|ticket| ticket.show.zip(ticket.tagged.days));
+    let Some((show, days)) = named else { return Ok(false) };
+    let is_today = query::show(state, show)?.is_none_or(|show| show.is_among_days(Some(days), now_ms));
+    Ok(!is_today && would_admit(state, code, now_ms)?)
+}
+
+/// Rejects a ticket whose order was charged back, or that is for other days. The ledger itself rejects refunded orders
+/// and unauthorised callers.
+async fn check(app: &App, caller: &Caller, code: Code, any_day: bool) -> Result<(), ApiError> {
+    let (user, Code { ticket, order, .. }, now_ms) = (caller.signed_in.user, code, app.now_ms());
     let find = |state: &Ledger| {
         let seller = query::ticket(state, ticket)?.map(|ticket| ticket.seller);
         let is_seller = seller.map_or(Ok(false), |seller| {
             query::may(state, caller.principal(), seller, holdfast_ledger::entities::Permission::Door)
         })?;
         let may_admit = is_seller || query::user(state, user)?.is_some_and(|user| user.roles.operator_admin);
-        let Some(order) = query::order(state, order)?.filter(|_| may_admit) else { return Ok(false) };
-        is_charged_back(state, &order)
+        let Some(order) = query::order(state, order)?.filter(|_| may_admit) else { return Ok((false, false)) };
+        Ok((is_charged_back(state, &order)?, !any_day && is_for_other_day(state, code, now_ms)?))
     };
     let seen = app.read(Consistency::Linearizable, find).await?;
-    if seen.value {
-        return Err(refused(&Refusal::OrderRefunded { order }, seen.now_ms).log_index(seen.index));
+    match seen.value {
+        (true, _) => Err(refused(&Refusal::OrderRefunded { order }, seen.now_ms).log_index(seen.index)),
+        (_, true) => Err(ApiError::conflict("other_day", "This ticket is for another day").log_index(seen.index)),
+        _ => Ok(()),
     }
-    Ok(())
 }
 
 /// Returns the name of the gate, if it was given.
@@ -130,8 +152,8 @@ async fn admit(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let ticket = path_id(&id, "id")?;
-    let (order, issue, gate_name) = body.parse_known::<AdmitBody>()?.read()?;
-    check_dispute(&app, &caller, ticket, order).await?;
+    let (order, issue, gate_name, any_day) = body.parse_known::<AdmitBody>()?.read()?;
+    check(&app, &caller, Code { ticket, order, issue }, any_day).await?;
     let command = match issue {
         // Clusters below version 6 know only this command, and have no other issue.
         0 => Command::AdmitTicket { ticket, order, gate: gate_name },

@@ -58,6 +58,7 @@ fn seat(Sale { show, details, zone, .. }: Sale) -> SeatView<'static> {
         seat: details.seat.map(Cow::from),
         starts_at: details.starts_ms.map(rfc3339),
         lasts_until: None,
+        admits: Default::default(),
         time_zone: zone.map(Cow::from),
     }
 }

@@ -42,10 +42,12 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
     let diet = json!({"id": "diet", "label": "Diet", "kind": "text", "per": "ticket"});
     let questions = Vec::from_iter(route.ends_with("/answers").then_some(diet));
     let mut show = Show::draft(&client, json!({"currency": "USD", "questions": questions})).await;
-    let category = show.category(json!({"name": "Floor", "price": 20, "capacity": 9})).await;
+    let floor = show.category(json!({"name": "Floor", "price": 20, "capacity": 9})).await;
+    // Nobody buys this one, so its days can change.
+    let category = show.category(json!({"name": "Terrace", "price": 21, "capacity": 9})).await;
     show.publish().await;
     guest.post("/api/users/guest", json!({})).await.is(201);
-    let order = show.order(&guest, json!({"quantity": 1})).await.is(201).id();
+    let order = show.order(&guest, json!({"quantity": 1, "categoryId": floor})).await.is(201).id();
     guest.post("/api/payments", json!({"orderId": order, "token": "tok_visa", "email": new_email()})).await.is(201);
     let (hook, email) = (json!({"url": "https://example.org/hook"}), json!({"email": new_email()}));
     let id = match route.split_once("/{id}").map_or("", |(list, _)| list) {
@@ -106,14 +108,14 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "timeZone": "Europe/Berlin", "currency": "USD", "productionId": id, "description": "Long", "refundRule": "Ask",
             "saleStartsAt": time(1), "refundsEndAt": time(2), "transfersEndAt": time(3), "saleEndsAt": time(4),
             "doorsAt": time(5), "startsAt": time(5), "endsAt": time(6), "asksName": true, "resaleAllowed": false,
-            "ticketsPerBuyerMax": 3, "requiresVerifiedAccount": true, "taxRate": "7",
+            "ticketsPerBuyerMax": 3, "requiresVerifiedAccount": true, "taxRate": "7", "capacity": 50,
             "questions": [{
                 "id": "meal", "label": "Meal", "kind": "choice", "per": "ticket", "required": true, "options": ["Fish"],
                 "categories": ["Floor"], "atDoor": true,
             }, {"id": "name", "kind": "name"}],
         }),
         "/api/shows/{id}/categories/{categoryId}" => json!({
-            "name": "Pit", "price": 30, "capacity": 12, "byNameOnly": true, "codeOnly": true, "taxRate": "19",
+            "name": "Pit", "price": 30, "capacity": 12, "byNameOnly": true, "codeOnly": true, "taxRate": "19", "days": [1],
             "prices": [{
                 "name": "Crew", "price": 5, "from": time(1), "until": time(2), "followsStart": true, "limit": 2,
                 "fromFollowsStart": true, "code": "moth-lamp", "byNameOnly": true,
@@ -179,6 +181,10 @@ async fn check(method: &str, route: &str, optional: &[String]) {
         if pointer == "/percent" {
             // A discount has either this or an amount.
             (full["percent"], full["amount"], full["currency"]) = (json!(5), Value::Null, Value::Null);
+        }
+        if pointer == "/capacity" && route.contains("/categories/") {
+            // Only a category with a capacity can name days.
+            full["days"] = Value::Null;
         }
         if pointer.ends_with("/onReceipt") {
             full["questions"][0] = json!({"id": "firm", "label": "Firm", "kind": "text", "onReceipt": true});

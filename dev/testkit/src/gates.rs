@@ -22,6 +22,28 @@ pub async fn show_at(organiser: &Client, starts_at: &str, price: u32) -> Show {
     show
 }
 
+/// Publishes a free festival that starts in an hour, and has room for three on each of its three days. Returns it with
+/// its categories: a pass, the first day, the second day, and a workshop.
+pub async fn festival(organiser: &Client) -> (Show, [String; 4]) {
+    // A day begins at 05:00, so the venue is where it is about noon.
+    let zone = format!("Etc/GMT{:+}", (clock::now_ms() / 3_600_000 % 24) as i64 - 12);
+    let end = rfc3339(clock::now_ms() + 50 * 3_600_000);
+    let members = json!({"startsAt": tonight(), "endsAt": end, "saleEndsAt": end, "timeZone": zone, "capacity": 3});
+    let (mut show, mut ids) = (Show::draft(organiser, members).await, Vec::new());
+    for (name, days) in [("Pass", Value::Null), ("First", json!([1])), ("Second", json!([2])), ("Workshop", json!([]))]
+    {
+        ids.push(show.category(json!({"name": name, "price": 0, "capacity": 10, "days": days})).await);
+    }
+    show.publish().await;
+    (show, ids.try_into().unwrap())
+}
+
+/// Gets one free ticket of each of these categories, and returns them with their codes.
+pub async fn one_of_each(show: &Show, buyer: &Client, categories: &[&str]) -> Vec<Value> {
+    let parties: Vec<Value> = categories.iter().map(|id| json!({"categoryId": id, "quantity": 1})).collect();
+    tickets_of(buyer, &show.order(buyer, json!({ "parties": parties })).await.is(201).id()).await
+}
+
 /// Signs up a buyer whose address begins with `name`.
 pub async fn person(name: &str) -> Client {
     let mut client = Client::anonymous(SHARED_URL);
@@ -54,8 +76,12 @@ pub struct Gate {
 
 impl Gate {
     pub async fn of(seller: &Client, show: &str, name: &str) -> Gate {
+        Gate::new(seller, show, json!({ "name": name })).await
+    }
+
+    pub async fn new(seller: &Client, show: &str, body: Value) -> Gate {
         let show = format!("/api/shows/{show}");
-        let created = seller.clone().post(&format!("{show}/gates"), json!({ "name": name })).await.is(201);
+        let created = seller.clone().post(&format!("{show}/gates"), body).await.is(201);
         let token = created.body["token"].as_str().unwrap().to_string();
         let client = Client::anonymous(SHARED_URL).with("gate-token", &token);
         Gate { id: created.id(), token, show, client }

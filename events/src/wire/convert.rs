@@ -131,6 +131,7 @@ impl Body {
                 starts_at: Time { ms: *starts_ms },
                 sale_starts_at: sale_starts_ms.map(|ms| Time { ms }),
                 sale_ends_at: Time { ms: *sale_ends_ms },
+                capacity: None,
                 currency: *currency,
             }),
             EventBody::Notice { show, job, kind, user, recipient } => {
@@ -144,6 +145,7 @@ impl Body {
                 price: Price::new(*price_minor, *currency),
                 prices: prices.iter().map(|price| named_price(price, *currency)).collect(),
                 currency: *currency,
+                days: None,
                 capacity: *capacity,
             }),
         }
@@ -170,6 +172,10 @@ impl Body {
             body.external_id.clone_from(external_id);
             return self.add(more);
         }
+        if let (Body::Show(body), More::ShowCapacity { capacity, more }) = (&mut *self, more) {
+            body.capacity = Some(*capacity);
+            return self.add(more);
+        }
         match (self, more) {
             (
                 Body::Ticket(body),
@@ -189,6 +195,7 @@ impl Body {
                 (body.city, body.address) = (given(city), given(address));
                 (body.production_id, body.ends_at) = (Some(*production), ends_ms.map(|ms| Time { ms }));
             }
+            (Body::Category(body), More::CategoryDays(days)) => body.days = Some(days.numbers().collect()),
             (Body::Order(body), More::Order { refunded_minor }) => {
                 body.refunded = given_back(*refunded_minor, body.currency);
             }

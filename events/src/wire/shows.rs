@@ -46,6 +46,9 @@ pub struct Show {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sale_starts_at: Option<Time>,
     pub sale_ends_at: Time,
+    /// The most standing tickets on each day, in all categories together.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub capacity: Option<u32>,
     #[schemars(with = "CurrencyCode")]
     pub currency: Currency,
 }
@@ -73,6 +76,9 @@ pub struct Category {
     pub prices: Vec<NamedPrice>,
     #[schemars(with = "CurrencyCode")]
     pub currency: Currency,
+    /// The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub days: Option<Vec<u32>>,
     /// Present for a standing category.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub capacity: Option<u32>,

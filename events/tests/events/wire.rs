@@ -135,6 +135,17 @@ fn a_ticket_names_its_show_and_category() {
     assert_eq!(ticket["detailsVersion"], 3);
 }
 
+#[test]
+fn a_category_names_its_days_and_a_show_its_capacity() {
+    let more = More::CategoryDays(holdfast_ledger::entities::Days::of([3, 1]).unwrap());
+    assert_eq!(body(&Event { more, ..category_event(EventType::CategoryUpdated) })["days"], json!([1, 3]));
+    let show = samples().into_iter().find(|event| matches!(event.body, EventBody::Show { .. })).unwrap();
+    let more = More::ShowCapacity { capacity: 300, more: Box::new(show.more.clone()) };
+    let mut expected = body(&show);
+    expected["capacity"] = json!(300);
+    assert_eq!(body(&Event { more, ..show }), expected);
+}
+
 /// Returns one event of every type.
 pub fn samples() -> Vec<Event> {
     let payment = |status, next| EventBody::Payment {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{PriceTerms, PricedCategory};
-use crate::entities::{PriceRules, TaxRate};
+use crate::entities::{Days, PriceRules, TaxRate};
 use crate::identity::normalised;
 use crate::money::Decimal;
 use crate::outcome::{Field, Refusal};
@@ -19,6 +19,9 @@ pub struct CategoryEdit {
     pub code_only: Option<bool>,
     /// All named prices that stay, and the new ones.
     pub prices: Option<Vec<PriceEdit>>,
+    /// A command carries it in its [`EditFields`](super::EditFields).
+    #[serde(skip)]
+    pub days: Option<Option<Days>>,
 }
 
 /// An edit of the price that has `previous_name`, or else `name`. A new price needs a name and an amount.
@@ -50,6 +53,7 @@ impl CategoryEdit {
         saved.new.by_name_only = self.by_name_only.unwrap_or(saved.new.by_name_only);
         saved.tax_rate = self.tax_rate.unwrap_or(saved.tax_rate);
         saved.code_only = self.code_only.unwrap_or(saved.code_only);
+        saved.days = self.days.unwrap_or(saved.days);
         Ok(saved)
     }
 }

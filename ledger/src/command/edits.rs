@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 
 use super::{CategoryEdit, Command, TicketEdit};
 use crate::entities::{
-    Branding, BrandingChange, Language, Profile, ProfileFields, RoomMode, RoomSecrets, Sellers, Webhook,
+    Branding, BrandingChange, Days, Language, Profile, ProfileFields, RoomMode, RoomSecrets, Sellers, Webhook,
 };
 use crate::event_type::EventType;
 use crate::id::{CategoryId, ShowId, TicketId, UserId, WebhookId};
 use crate::secret::Secret;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// An edit of one entity.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,6 +45,30 @@ pub enum Edit {
         approved: Option<bool>,
         shows_max: Option<Option<u32>>,
     },
+}
+
+tagged_fields! {
+    /// The fields that edits have got since their version.
+    pub struct EditFields {
+        /// The new days of a category. `None` within: all.
+        1 => days: Option<Days>, since Feature::DayTickets.since();
+    }
+}
+
+impl Edit {
+    pub fn into_command(mut self) -> Command {
+        let days = if let Edit::Category { edit, .. } = &mut self { edit.days.take() } else { None };
+        Command::Edit { edit: Box::new(self), tagged: EditFields { days } }
+    }
+
+    /// Returns the edit with the tagged fields that its command carries.
+    pub(crate) fn with_fields(&self, tagged: &EditFields) -> Edit {
+        let mut whole = self.clone();
+        if let Edit::Category { edit, .. } = &mut whole {
+            edit.days = tagged.days;
+        }
+        whole
+    }
 }
 
 /// The dates of a production that get the change of one.

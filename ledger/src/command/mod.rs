@@ -44,7 +44,7 @@ pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedT
 pub use category_edit::{CategoryEdit, PriceEdit};
 pub use discounts::{CodeChange, DiscountChange, DiscountFields};
 pub use door::{OfflineScan, Scanner};
-pub use edits::{BrandingEdit, Dates, Edit, ProfileEdit, RoomEdit, WebhookEdit};
+pub use edits::{BrandingEdit, Dates, Edit, EditFields, ProfileEdit, RoomEdit, WebhookEdit};
 pub use payments::{NewAnswer, PaymentFields};
 pub use payouts::{AccountReport, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, ReportedTransfer};
 pub use prices::{CategoryFields, PriceTerms, PricedCategory};
@@ -1147,7 +1147,7 @@ pub enum Command {
     /// Changes some fields of an entity. Reply and actor are those of the command that replaces the whole entity.
     Edit {
         edit: Box<Edit>,
-        tagged: NoFields,
+        tagged: EditFields,
     },
     /// Sets the version of the API for a key's requests. Replies `Done` or `Unchanged`. Actor: the key's user.
     PinApiKey {
@@ -1288,6 +1288,13 @@ pub enum Command {
     CorrectReceipts {
         order: OrderId,
         tagged: NoFields,
+    },
+    /// Like `CreateGate`, with tagged fields.
+    CreateTaggedGate {
+        show: ShowId,
+        name: String,
+        secret: crate::entities::GateSecret,
+        tagged: crate::entities::GateFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Command, Dates, NewCategory};
-use crate::entities::{Category, CategoryPrice, PriceFields, PriceRules, Shift, TaxRate};
+use crate::entities::{Category, CategoryPrice, Days, PriceFields, PriceRules, Shift, TaxRate};
 use crate::id::{CategoryId, ShowId};
 use crate::money::Currency;
 use crate::storage::tagged::tagged_fields;
@@ -14,6 +14,8 @@ tagged_fields! {
     pub struct CategoryFields {
         /// The other dates get the whole category, and not only what has changed.
         1 => overwrites: (), since Feature::ApiVersions.since();
+        /// The days on which its tickets admit. Without it, they admit on all.
+        2 => days: Days, since Feature::DayTickets.since();
     }
 }
 
@@ -34,13 +36,16 @@ pub struct PricedCategory {
     pub code_only: bool,
     /// One for each of `new.prices`.
     pub terms: Vec<PriceTerms>,
+    /// A command carries it in its [`CategoryFields`].
+    #[serde(skip)]
+    pub days: Option<Days>,
 }
 
 impl PricedCategory {
     /// Returns the category without tax, and without rules for its prices.
     pub fn plain(new: NewCategory) -> PricedCategory {
         let terms = vec![PriceTerms::default(); new.prices.len()];
-        PricedCategory { new, tax_rate: TaxRate::ZERO, code_only: false, terms }
+        PricedCategory { new, tax_rate: TaxRate::ZERO, code_only: false, terms, days: None }
     }
 
     /// Returns the values of an existing category.
@@ -55,7 +60,7 @@ impl PricedCategory {
             by_name_only: category.by_name_only,
         };
         let terms = category.prices.iter().map(terms).collect();
-        PricedCategory { new, tax_rate: category.tax_rate, code_only: category.code_only, terms }
+        PricedCategory { new, tax_rate: category.tax_rate, code_only: category.code_only, terms, days: category.days }
     }
 
     /// Adapts the periods to a show with another `start`. Times that do not follow the start move by `fixed`.
@@ -66,9 +71,9 @@ impl PricedCategory {
         self
     }
 
-    /// Returns the category with the tagged fields that a command carries for its prices.
-    pub(crate) fn with_fields(&self, prices: &[PriceFields]) -> PricedCategory {
-        let mut priced = self.clone();
+    /// Returns the category with the tagged fields that a command carries for it and its prices.
+    pub(crate) fn with_fields(&self, prices: &[PriceFields], tagged: &CategoryFields) -> PricedCategory {
+        let mut priced = PricedCategory { days: tagged.days, ..self.clone() };
         for (at, terms) in priced.terms.iter_mut().enumerate() {
             terms.rules.tagged = prices.get(at).cloned().unwrap_or_default();
         }
@@ -80,18 +85,12 @@ impl PricedCategory {
     pub fn command(mut self, show: ShowId, category: Option<CategoryId>, dates: Dates, version: Version) -> Command {
         let all_dates = dates != Dates::One;
         let overwrites = (dates == Dates::Overwritten && Feature::DateChanges.enabled(version)).then_some(());
+        let tagged = CategoryFields { overwrites, days: self.days.take() };
         let prices: Vec<_> = self.terms.iter_mut().map(|terms| std::mem::take(&mut terms.rules.tagged)).collect();
         let has_rules = self.terms.iter().any(|terms| terms.rules != PriceRules::default());
         let (is_plain, priced) = (!has_rules && !self.code_only && self.tax_rate == TaxRate::ZERO, Box::new(self));
-        if overwrites.is_some() || prices.iter().any(|fields| *fields != PriceFields::default()) {
-            Command::PutTaggedCategory {
-                show,
-                category,
-                priced,
-                prices,
-                all_dates,
-                tagged: CategoryFields { overwrites },
-            }
+        if tagged != CategoryFields::default() || prices.iter().any(|fields| *fields != PriceFields::default()) {
+            Command::PutTaggedCategory { show, category, priced, prices, all_dates, tagged }
         } else if all_dates {
             Command::PutCategoryOnDates { show, category, priced }
         } else if Feature::PriceRules.enabled(version) || !is_plain {

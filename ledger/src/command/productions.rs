@@ -52,5 +52,7 @@ tagged_fields! {
         5 => questions: Vec<Question>, since Feature::Questions.since();
         /// The new start of the sale has only followed the show's start, so the other dates keep theirs.
         6 => sale_has_followed: (), since Feature::FollowingSales.since();
+        /// The most standing tickets on one day from now on. `None` within: any number.
+        7 => capacity: Option<u32>, since Feature::DayTickets.since();
     }
 }

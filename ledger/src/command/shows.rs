@@ -46,7 +46,8 @@ pub struct NewPicture {
     pub small: Picture,
 }
 
-/// The order in which categories are tried. `Best` and `Cheapest` leave out those that are chosen only by name.
+/// The order in which categories are tried. `Best` and `Cheapest` leave out add-ons, and those that are chosen
+/// only by name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Preference {
     /// By the best rank of their segments, with standing categories last; then the highest price first.

@@ -347,7 +347,7 @@ impl Command {
             }
             IssueOrHold { tagged, .. } | ConfirmHold { tagged, .. } => since_tagged(Feature::Holds, tagged),
             ReleaseHold { .. } => since(Feature::Holds).changes(Target::Checked),
-            Edit { edit, .. } => since(Feature::Edits).changes(edited(edit)),
+            Edit { edit, tagged } => since_tagged(Feature::Edits, tagged).changes(edited(edit)),
             PostponeOpenShow { show, .. } => {
                 since(Feature::OpenPostponements).audited_as(Action::MoveShow, Subject::Show(*show))
             }
@@ -383,6 +383,7 @@ impl Command {
             }
             ExtendHold { order, .. } => since(Feature::HoldChanges).changes(Target::Order(*order)),
             PlaceAtStandardPrices { .. } => since(Feature::StandardPrices).begins(),
+            CreateTaggedGate { tagged, .. } => since_tagged(Feature::DayTickets, tagged),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -20,7 +20,7 @@ pub(crate) fn merged<S: Write>(
     caller: &Caller,
     command: &Command,
 ) -> Result<Option<Command>, Stop> {
-    let (Command::Edit { edit, .. }, true) = (command, entry.has(Feature::Edits)) else { return Ok(None) };
+    let (Command::Edit { edit, tagged }, true) = (command, entry.has(Feature::Edits)) else { return Ok(None) };
     let mut cached = CachedEntities::default();
     match &**edit {
         Edit::Category { show, category, .. } => {
@@ -40,5 +40,5 @@ pub(crate) fn merged<S: Write>(
         Edit::Room(edit) => cached.room = entry.cached.rooms.get(entry.state, *edit.show.as_bytes())?.map(|it| it.mode),
         _ => {}
     }
-    Ok(Some(query::merged(entry.state, caller.principal().ok(), edit, cached)??))
+    Ok(Some(query::merged(entry.state, caller.principal().ok(), &edit.with_fields(tagged), cached)??))
 }

@@ -244,7 +244,12 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             )
         }
         Command::AdmitTicket { ticket, order, gate } => door::admit_ticket::run(entry, caller, *ticket, *order, gate),
-        Command::CreateGate { show, name, secret } => door::create_gate::run(entry, caller, *show, name, *secret),
+        Command::CreateGate { show, name, secret } => {
+            door::create_gate::run(entry, caller, *show, name, *secret, &Default::default())
+        }
+        Command::CreateTaggedGate { show, name, secret, tagged } => {
+            door::create_gate::run(entry, caller, *show, name, *secret, tagged)
+        }
         Command::RevokeGate { show, gate } => door::revoke_gate::run(entry, caller, *show, *gate),
         Command::AdmitIssue { scanner, code, scan } => door::admit_issue::run(entry, caller, scanner, *code, *scan),
         Command::UploadScans { scanner, scans } => door::upload_scans::run(entry, caller, scanner, scans),
@@ -412,7 +417,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::PutTaggedCategory { show, category, priced, prices, all_dates, tagged } => {
             let all = if tagged.overwrites.is_some() { Dates::Overwritten } else { Dates::All };
             let dates = if *all_dates { all } else { Dates::One };
-            shows::put_category_on_dates::run(entry, caller, *show, *category, &priced.with_fields(prices), dates)
+            shows::put_category_on_dates::run(
+                entry,
+                caller,
+                *show,
+                *category,
+                &priced.with_fields(prices, tagged),
+                dates,
+            )
         }
         Command::MoveSeats { show, category, segments, .. } => {
             shows::move_seats::run(entry, caller, *show, *category, segments)

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::days::Days;
 use super::price::CategoryPrice;
 use super::seat_map::Placement;
 use super::show::Stock;
@@ -51,7 +52,8 @@ pub struct Category {
     /// Whether only buyers who name the category get its tickets, as for wheelchair spaces.
     pub by_name_only: bool,
     pub kind: CategoryKind,
-    /// In a standing category, `free` is the capacity less the locked and sold tickets.
+    /// In a standing category, `free` is the capacity less the locked and sold tickets, and at most what the show's
+    /// capacity leaves.
     pub stock: Stock,
     /// The number of parties of 1, 2 … on the waiting list.
     pub waiting: [u32; PARTY_MAX],
@@ -67,6 +69,24 @@ pub struct Category {
     /// For each size of party, the last waiting one that was told of a resale. Since version 8 of the cluster.
     #[serde(skip)]
     pub told_of_resale: BTreeMap<u32, PlaceId>,
+    /// The days on which its tickets admit. `None`: all. Since version 11 of the cluster, like the fields below.
+    #[serde(skip)]
+    pub days: Option<Days>,
+    /// The time of the last change of `days`. Earlier locks that have expired are not sold late.
+    #[serde(skip)]
+    pub days_changed_ms: Option<u64>,
+    /// Present if it shares the capacity of its show.
+    #[serde(skip)]
+    pub share: Option<Share>,
+}
+
+/// The effects of a show's other categories on one that shares its capacity.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Share {
+    /// The number of tickets that would be free if all of the show's locks ended.
+    pub unsold: u32,
+    /// Whether a waiting party fits a category with which it has a day in common, or itself.
+    pub is_promised: bool,
 }
 
 impl Category {
@@ -94,9 +114,20 @@ impl Category {
         if self.capacity().is_some() { self.stock.free } else { self.largest_party() }
     }
 
-    /// Returns whether free stock fits a party on the waiting list. Nobody else can buy until that party is served.
+    /// Returns whether a party of at most `size` is on the waiting list.
+    pub(crate) fn has_party_within(&self, size: u32) -> bool {
+        self.waiting.iter().take(size as usize).any(|parties| *parties > 0)
+    }
+
+    /// Returns whether free stock fits a party on the waiting list.
+    pub fn has_fitting_party(&self) -> bool {
+        self.has_party_within(self.largest_party())
+    }
+
+    /// Returns whether free stock fits a waiting party, also one of a category that shares it. Nobody else can buy until
+    /// that party is served.
     pub fn is_promised(&self) -> bool {
-        self.waiting[..self.largest_party() as usize].iter().any(|parties| *parties > 0)
+        self.has_fitting_party() || self.share.is_some_and(|share| share.is_promised)
     }
 
     /// Returns the price of this name, or the standard price for `None`.

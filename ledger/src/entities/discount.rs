@@ -51,7 +51,7 @@ pub struct Discount {
     pub until_ms: Option<u64>,
     /// `None`: all of the organiser's shows.
     pub production: Option<ProductionId>,
-    /// The names of the categories whose prices it lowers. Empty: all.
+    /// The names of the categories whose prices it lowers. Empty: all but add-ons.
     pub categories: Vec<String>,
     pub tagged: NoFields,
 }
@@ -73,7 +73,7 @@ impl Discount {
     }
 
     pub fn is_for_category(&self, category: &Category) -> bool {
-        self.categories.is_empty() || self.names(&category.name)
+        category.is_covered_by(&self.categories)
     }
 
     /// Returns a category's price with the discount, or `None` if it stays as it is. `price_name` is `None` for the

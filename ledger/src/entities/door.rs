@@ -2,8 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{GateId, OrderId, ShowId, UserId};
+use super::ticket::Ticket;
+use crate::id::{CategoryId, GateId, OrderId, ShowId, UserId};
 use crate::outcome::Refusal;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// One seller's tickets of one show. An organised show has one door; in an open show each seller has their own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -15,7 +18,7 @@ pub struct Door {
 /// The counters of a door. A door whose counters are all 0 has no row.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DoorCounts {
-    /// The tickets whose holders are in.
+    /// The tickets whose holders are in, without add-ons.
     pub admitted: u32,
     /// The gates, revoked ones included.
     pub gates: u32,
@@ -43,6 +46,25 @@ pub struct Gate {
     pub revoked_ms: Option<u64>,
     /// The tickets of the door whose holders came in here.
     pub admitted: u32,
+    #[serde(skip)]
+    pub tagged: GateFields,
+}
+
+tagged_fields! {
+    pub struct GateFields {
+        /// The only categories that it lists and admits. Never empty.
+        1 => categories: Vec<CategoryId>, since Feature::DayTickets.since();
+    }
+}
+
+impl GateFields {
+    /// Returns whether the gate lists and admits a ticket of its door. One that names no category takes no add-on.
+    pub fn takes(&self, ticket: &Ticket) -> bool {
+        match &self.categories {
+            Some(categories) => ticket.allocation.is_some_and(|allocation| categories.contains(&allocation.category)),
+            None => !ticket.is_add_on(),
+        }
+    }
 }
 
 /// The last scan that admitted a ticket. It tells a retry from a second entry.

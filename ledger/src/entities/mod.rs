@@ -19,6 +19,7 @@ mod category;
 mod change;
 mod current_price;
 mod customer;
+mod days;
 mod delivery;
 mod deployment;
 mod discount;
@@ -49,8 +50,10 @@ mod room_draw;
 mod sale;
 mod sales_summary;
 mod seat_map;
+mod shared_capacity;
 mod shop_settings;
 mod show;
+mod show_days;
 mod show_job;
 mod show_questions;
 mod tax_rate;
@@ -75,14 +78,15 @@ pub use booking::{
 pub use box_office::{IssueMethod, Issued, Till};
 pub use branding::{Branding, BrandingChange, LogoInfo};
 pub use category::{
-    Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
+    Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, Share, WaitingParty,
 };
 pub use change::Change;
 pub use customer::{Customer, CustomerCorrection, CustomerFields, CustomerLine};
+pub use days::{DaySpan, Days};
 pub use delivery::{Delivery, DeliveryHold, DeliveryStage};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, PreferredLeaders, Provider};
 pub use discount::{CodeFields, CodeId, Discount, DiscountCode, LineDiscount, Reduction};
-pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
+pub use door::{Conflict, Door, DoorCounts, Gate, GateFields, GateSecret, LastScan};
 pub use import_key::{ImportFile, ImportKey};
 pub use journal::{
     BALANCE_INSUFFICIENT, ChargeFields, Journal, JournalFields, LOST_IN_RESTORE, LateMoney, Movement, MovementKind,
@@ -124,6 +128,7 @@ pub(crate) use room_draw::FormerMailbox;
 pub use sale::{RefundCause, Sale, SaleRefund, Takings};
 pub use sales_summary::{SUMMARY_MS, SUMMARY_SHOWS_MAX, SalesSummary, SummaryChoice, SummaryLine, SummaryShow};
 pub use seat_map::{Placement, Point, SectionNames, VenuePicture};
+pub use shared_capacity::Occupancy;
 pub use shop_settings::{ShopSetting, ShopSettings, is_return_url};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
 pub use show::{ShowExtras, ShowFields, ShowPast};

@@ -9,7 +9,7 @@ use crate::id::{CategoryId, ProductionId};
 use crate::identity;
 use crate::show_times::lasts_several_days;
 
-const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
+pub(super) const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
 impl Show {
     /// Returns the production of an organised show, also of one from before version 7 of the cluster.

@@ -39,7 +39,7 @@ pub struct Question {
     pub is_required: bool,
     /// Those of a choice.
     pub options: Vec<String>,
-    /// The names of the categories whose tickets it concerns. Empty: all.
+    /// The names of the categories whose tickets it concerns. Empty: all but add-ons.
     pub categories: Vec<String>,
     /// Whether gates see the answer.
     pub is_at_door: bool,

@@ -185,6 +185,8 @@ tagged_fields! {
         1 => tax_rate: TaxRate, since Feature::PriceMeanings.since();
         /// Never empty. Read them with [`Show::questions`].
         2 => questions: Vec<Question>, since Feature::Questions.since();
+        /// The most standing tickets on one day.
+        3 => capacity: u32, since Feature::DayTickets.since();
     }
 }
 

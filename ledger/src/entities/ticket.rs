@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Allocation, Change, CodeId, Custody, Offer, Order, PriceId, ResaleOf, StockClass};
+use super::{Allocation, Change, CodeId, Custody, DaySpan, Days, Offer, Order, PriceId, ResaleOf, StockClass};
 use crate::id::{OrderId, PlaceId, ShowId, UserId};
 use crate::listing::{Listing, TicketDetails};
 use crate::money::Currency;
@@ -71,6 +71,9 @@ pub struct Ticket {
     /// The time until which its organised show lasts, if that is after the start. Read from the show, and never stored.
     #[serde(skip)]
     pub lasts_until_ms: Option<u64>,
+    /// The times of the days that it names. Read from the show, and never stored.
+    #[serde(skip)]
+    pub day_spans: Vec<DaySpan>,
     /// The ticket's version at the last correction of its details while a buyer had it. 0 if there was none.
     #[serde(skip)]
     pub details_version: u64,
@@ -115,6 +118,8 @@ tagged_fields! {
         1 => sent_by_seller: (), since Feature::Payouts.since();
         /// The code against whose limit the locked or sold ticket counts. No command has it.
         4 => discount: CodeId, since Feature::Discounts.since();
+        /// The days of its category, as of the last time that it was locked or sold. No command has it.
+        5 => days: Days, since Feature::DayTickets.since();
     }
 }
 
@@ -140,6 +145,7 @@ impl Ticket {
             closing: false,
             timing: Timing::default(),
             lasts_until_ms: None,
+            day_spans: Vec::new(),
             details_version: 0,
             refunded: None,
             last_changes: Vec::new(),

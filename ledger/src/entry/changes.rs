@@ -122,9 +122,13 @@ impl<S: Write> Entry<'_, S> {
         let footprint = Footprint::of(id, ticket);
         let custody = CustodyRows::of(id, ticket);
         let was_kept = kept_sold_key(id, ticket);
+        let was_free = ticket.holding == Holding::Free;
         let previous = ticket.version;
         ticket.version = self.next_version(id.0, previous);
         change(ticket);
+        if was_free && ticket.holding != Holding::Free {
+            self.mark_days(ticket)?;
+        }
         self.keep_changes_dense(id.0, previous, &mut ticket.last_changes)?;
         if was_sold && !is_sold(ticket) {
             ticket.end_custody();

@@ -153,6 +153,10 @@ pub(crate) fn show_event(event_type: EventType, id: ShowId, show: &Show) -> Opti
         let (city, address) = (show.details.city.clone(), show.extras.address.clone());
         More::Date { production, city, address, ends_ms: show.extras.ends_ms }
     });
+    let more = match show.capacity() {
+        Some(capacity) => More::ShowCapacity { capacity, more: Box::new(more) },
+        None => more,
+    };
     Some(Emitted { event_type, entity: id.0, version: show.version, body, more })
 }
 
@@ -171,5 +175,6 @@ pub(crate) fn category_event(
         currency,
         capacity: category.capacity(),
     };
-    Emitted { event_type, entity: id.0, version: category.version, body, more: More::Nothing }
+    let more = category.days.map_or(More::Nothing, More::CategoryDays);
+    Emitted { event_type, entity: id.0, version: category.version, body, more }
 }

@@ -206,6 +206,7 @@ pub(crate) fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::Room(_)
         | Refusal::Organiser(_)
         | Refusal::BuyerLimit { .. }
+        | Refusal::TicketRequired
         | Refusal::OrganiserNotApproved
         | Refusal::VerifiedAccountRequired
         | Refusal::EmailRequired

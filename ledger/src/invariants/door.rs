@@ -26,7 +26,7 @@ impl<S: Read> Scan<'_, S> {
         if self.state.row::<Admission>(Table::Admissions, id.as_bytes())?.is_none() {
             return Ok(());
         }
-        self.doors.doors.entry(key.door).or_default().admitted += 1;
+        self.doors.doors.entry(key.door).or_default().admitted += u32::from(!ticket.is_add_on());
         if let Some(gate) = self.state.row::<LastScan>(Table::LastScans, id.as_bytes())?.and_then(|scan| scan.gate) {
             *self.doors.gates.entry((gate, key.door)).or_default() += 1;
         }

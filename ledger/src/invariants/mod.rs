@@ -39,6 +39,7 @@ mod refunds;
 mod rooms;
 mod sales;
 mod sales_summaries;
+mod shared_capacity;
 mod show_jobs;
 mod shows;
 mod ticket_line;

@@ -67,7 +67,7 @@ impl<S: Read> Scan<'_, S> {
         };
         let (key, (table, index_key)) = (footprint.key, footprint.index_row());
         self.index(table, &index_key, &())?;
-        if let Some(buyer) = ticket.allocation.and_then(|allocation| allocation.buyer) {
+        if let Some(buyer) = ticket.allocation.and_then(|allocation| allocation.buyer).filter(|_| !ticket.is_add_on()) {
             *self.recount.buyers.entry((key.show, buyer)).or_default() += 1;
         }
         if let Some(price) = ticket.price_id {
@@ -116,6 +116,9 @@ impl<S: Read> Scan<'_, S> {
         let fits = category.show == show && category.capacity().is_some() == it.seat.is_none();
         let is_held = matches!(class, StockClass::Locked | StockClass::Sold);
         self.holds(fits && is_held == it.buyer.is_some(), || format!("ticket {id} is {class:?} with {it:?}"));
+        self.holds(!is_held || ticket.tagged.days == category.days, || {
+            format!("ticket {id} is for {:?}, its category for {:?}", ticket.tagged.days, category.days)
+        });
         let Some(seat) = it.seat else { return Ok(()) };
         kept_sold_key(id, ticket).map_or(Ok(()), |key| self.index(Table::KeptSoldSeats, &key, &()))?;
         let key = keys::segment(show, seat.segment);
@@ -219,6 +222,7 @@ impl<S: Read> Scan<'_, S> {
         for number in 0..show.segments {
             seats += self.check_segment(id, number)?;
         }
+        self.check_days(id, show)?;
         let mut tickets = 0;
         let deleted = self.recount.deleted_categories.remove(&id).unwrap_or_default();
         self.holds(deleted.len() == show.past.categories_deleted as usize, || format!("show {id} lacks {deleted:?}"));
@@ -264,8 +268,9 @@ impl<S: Read> Scan<'_, S> {
         let rows = stock.live() + stock.withdrawn;
         let counted = match &category.kind {
             CategoryKind::Standing { capacity, minted } => {
-                let free = capacity.checked_sub(stock.locked + stock.sold);
-                *minted == rows && free.is_some_and(|free| category.stock == Stock { free, withdrawn: 0, ..stock })
+                // `check_days` checks the number of free tickets.
+                let counted = Stock { free: category.stock.free, withdrawn: 0, ..stock };
+                *minted == rows && stock.locked + stock.sold <= *capacity && category.stock == counted
             }
             CategoryKind::Seated { runs, best_rank } => {
                 let fits = |class: usize| match self.recount.runs.get(&(id, class)) {
@@ -287,7 +292,9 @@ impl<S: Read> Scan<'_, S> {
             });
         }
         let is_due = self.state.store().get(Table::WaitingDue, id.as_bytes())?.is_some();
-        self.holds(is_due || !category.is_promised(), || format!("category {id} fits a waiting party, and is not due"));
+        self.holds(is_due || !category.has_fitting_party(), || {
+            format!("category {id} fits a waiting party, and is not due")
+        });
         Ok(if category.capacity().is_some() { 0 } else { rows })
     }
 }

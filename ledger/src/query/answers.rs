@@ -37,7 +37,7 @@ pub fn answered_slots<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> 
             continue;
         };
         let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
-        add_slots(&mut slots, (id, order), (at, &ticket), (show, &category.name));
+        add_slots(&mut slots, (id, order), (at, &ticket), (show, &category));
     }
     slots.sort_by_key(|slot| slot.line);
     let (mut rows, mut answered): (BTreeMap<UserId, Answers>, _) = (BTreeMap::new(), Vec::new());
@@ -102,7 +102,7 @@ pub(super) fn ticket_questions<S: Read>(state: &State<S>, sold: &Purchase) -> Re
     };
     let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
     let mut slots = Vec::new();
-    add_slots(&mut slots, (sold.order_id, &sold.order), (line as usize, &sold.ticket), (show, &category.name));
+    add_slots(&mut slots, (sold.order_id, &sold.order), (line as usize, &sold.ticket), (show, &category));
     slots.retain(|slot| slot.line.is_some() && !slot.question.is_hidden);
     let answers = state.answers(sold.ticket.holder(&sold.order), sold.order_id)?;
     let is_missing = |slot: &Slot| slot.question.is_required && answers.get(&slot.question.id, slot.line).is_none();

@@ -22,7 +22,7 @@ use crate::storage::tables::Table;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Availability {
     /// In an open show, free tickets whose sale has ended or whose seller is banned count as withdrawn. In an
-    /// organised show, so do those of categories that sell only by code.
+    /// organised show, so do those of categories that sell only by code, or whose days are over. Add-ons are left out.
     pub stock: Stock,
     /// The lowest price of a free ticket: in an organised show, one that needs no code or entitlement. If an open show has
     /// several currencies, the show's own comes first.
@@ -37,12 +37,11 @@ pub fn availability_of_categories<S: Read>(
     categories: &[(CategoryId, Category)],
     now_ms: u64,
 ) -> Result<Availability, StoreError> {
-    let mut stock = Stock::default();
-    categories.iter().for_each(|(_, category)| stock.add(&category.stock));
-    let hidden: u32 = categories.iter().filter(|(_, it)| it.code_only).map(|(_, it)| it.stock.free).sum();
-    (stock.free, stock.withdrawn) = (stock.free - hidden, stock.withdrawn + hidden);
-    let free = categories.iter().map(|(_, category)| category).filter(|category| category.stock.free > 0);
-    let public = free.filter(|category: &&Category| !category.code_only);
+    let all = || categories.iter().map(|(_, category)| category);
+    let is_public = |category: &Category| !category.code_only && !show.is_after_days(category.days, now_ms);
+    let mut stock = show.stock_of(all(), is_public);
+    stock.withdrawn += show.stock_of(all(), |_| true).free.saturating_sub(stock.free);
+    let public = all().filter(|category| is_public(category) && !category.is_add_on() && category.stock.free > 0);
     let cheapest = public.map(|category| (category.by_name_only, category.lowest_public_price(now_ms))).min();
     let lowest = cheapest.map(|(_, minor)| (minor, show.currency));
     Ok(Availability { stock, lowest, closed: super::closed(state, show, now_ms)? })

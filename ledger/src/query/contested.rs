@@ -141,7 +141,7 @@ fn refusal_of_parties<S: Read>(
     let categories: Vec<_> = categories.iter().map(|(id, category)| (*id, category)).collect();
     let access = PriceAccess::Buyer { now_ms, code: request.code };
     let has_current = request.has_current_prices(state.meta.version);
-    let refusal = match best_available::choose_category(party, show.currency, &categories, access, has_current) {
+    let refusal = match best_available::choose_category(party, &show, &categories, access, has_current) {
         Err(refusal) if best_available::is_shortage(&refusal) => refusal,
         _ => return Ok(None),
     };

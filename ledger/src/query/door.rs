@@ -52,10 +52,12 @@ pub fn gates<S: Read>(
     })
 }
 
-/// Returns the counters of a door, and the number of its sold tickets. It reads no tickets.
+/// Returns the counters of a door, and the number of its sold tickets without add-ons. It reads no tickets.
 pub fn door_counts<S: Read>(state: &State<S>, door: Door, show: &Show) -> Result<(DoorCounts, u32), StoreError> {
     let sold = match show.organiser {
-        Some(_) => seating::categories(state, show)?.iter().map(|(_, category)| category.stock.sold).sum(),
+        Some(_) => {
+            show.stock_of(seating::categories(state, show)?.iter().map(|(_, category)| category), |_| false).sold
+        }
         None => availability::stock_of_seller(state, door.show, door.seller)?.sold,
     };
     Ok((state.door_counts(door)?, sold))

@@ -33,9 +33,11 @@ pub fn dates_of_production<S: Read>(
 }
 
 /// Returns the admission that makes a scan at `now_ms` a second entry: in a show of several days, only one of that day.
+/// An add-on admits once.
 pub fn admission_at<S: Read>(state: &State<S>, id: TicketId, now_ms: u64) -> Result<Option<Admission>, StoreError> {
     let Some(admission) = state.admission(id)? else { return Ok(None) };
-    let Some(show) = state.row_required::<Ticket>(Table::Tickets, id.as_bytes())?.show else {
+    let ticket: Ticket = state.row_required(Table::Tickets, id.as_bytes())?;
+    let Some(show) = ticket.show.filter(|_| !ticket.is_add_on()) else {
         return Ok(Some(admission));
     };
     let show: Show = state.row_required(Table::Shows, show.as_bytes())?;

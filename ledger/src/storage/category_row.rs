@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::codec::{self, CodecError};
 use super::forms::Versioned;
 use super::tagged::{read_row, tagged_fields, write_row};
-use crate::entities::{Category, PriceFields, PriceId, PriceRules, TaxRate};
+use crate::entities::{Category, Days, PriceFields, PriceId, PriceRules, Share, TaxRate};
 use crate::id::PlaceId;
 use crate::version::{Feature, Version};
 
@@ -18,6 +18,9 @@ tagged_fields! {
     struct CategoryFields {
         1 => prices: Vec<PriceFields>, since Feature::PriceMeanings.since();
         2 => told_of_resale: BTreeMap<u32, PlaceId>, since Feature::WaitingNews.since();
+        3 => days: Days, since Feature::DayTickets.since();
+        4 => days_changed_ms: u64, since Feature::DayTickets.since();
+        5 => share: Share, since Feature::DayTickets.since();
     }
 }
 
@@ -27,6 +30,9 @@ impl Versioned for Category {
         let fields = CategoryFields {
             prices: prices().any(|it| it != PriceFields::default()).then(|| prices().collect()),
             told_of_resale: Some(self.told_of_resale.clone()).filter(|it| !it.is_empty()),
+            days: self.days,
+            days_changed_ms: self.days_changed_ms,
+            share: self.share,
         };
         write_row(bytes, &fields, |bytes| self.write_positional(version, bytes));
     }
@@ -36,7 +42,14 @@ impl Versioned for Category {
         for (price, tagged) in category.prices.iter_mut().zip(fields.prices.unwrap_or_default()) {
             price.rules.tagged = tagged;
         }
-        Ok(Category { told_of_resale: fields.told_of_resale.unwrap_or_default(), ..category })
+        let CategoryFields { days, days_changed_ms, share, .. } = fields;
+        Ok(Category {
+            told_of_resale: fields.told_of_resale.unwrap_or_default(),
+            days,
+            days_changed_ms,
+            share,
+            ..category
+        })
     }
 }
 

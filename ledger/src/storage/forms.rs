@@ -5,10 +5,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::entities::{
-    Admission, ApiKey, AuditRow, Bootstrap, Branding, Change, Customer, Deployment, DiscountCode, IdempotencyRecord,
-    Issuer, LostCharge, NodeKey, Order, OrderRefund, Organiser, Payment, Personal, Picture, Place, Profile, Quotas,
-    RefundChannel, RefundRequest, RefundSum, Request, Room, Sale, SaleRefund, Segment, SegmentSeats, ServiceKey,
-    Session, Show, StaffMember, Stock, Ticket, User, WaitingParty, Webhook,
+    Admission, ApiKey, AuditRow, Bootstrap, Branding, Change, Customer, Deployment, DiscountCode, Gate,
+    IdempotencyRecord, Issuer, LostCharge, NodeKey, Order, OrderRefund, Organiser, Payment, Personal, Picture, Place,
+    Profile, Quotas, RefundChannel, RefundRequest, RefundSum, Request, Room, Sale, SaleRefund, Segment, SegmentSeats,
+    ServiceKey, Session, Show, StaffMember, Stock, Ticket, User, WaitingParty, Webhook,
 };
 use crate::event::Event;
 use crate::id::{PlaceId, RefundId, TicketId, UserId};
@@ -138,7 +138,7 @@ of_one_form!(crate::entities::ReceiptCounter, crate::entities::ResaleTotals);
 of_one_form!(crate::entities::InvitationCount, crate::entities::VisitorQuotas);
 of_one_form!(String, crate::entities::Till);
 of_one_form!(crate::id::OrderId, crate::entities::RefundSums, crate::entities::Takings);
-of_one_form!(crate::entities::Conflict, crate::entities::DoorCounts, crate::entities::Gate, crate::entities::LastScan);
+of_one_form!(crate::entities::Conflict, crate::entities::DoorCounts, crate::entities::LastScan);
 of_one_form!(crate::entities::Recipient, crate::entities::ShowJob);
 of_one_form!(crate::entities::Advance, crate::entities::Pass, crate::entities::RankUse, crate::entities::Draw);
 of_one_form!(Vec<crate::entities::FormerMailbox>);
@@ -206,7 +206,7 @@ of_several_forms! {
 as_shipped!(Deployment, Event, Meta, RefundRequest, Webhook);
 with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
 with_tagged_fields!(ApiKey, Branding, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
-with_tagged_fields!(Customer, DiscountCode, IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
+with_tagged_fields!(Customer, DiscountCode, Gate, IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 with_tagged_fields!(Ticket);

@@ -2,8 +2,8 @@
 
 use std::fmt::Display;
 
-use holdfast_language::Locale;
 use holdfast_language::t;
+use holdfast_language::{DateStyle, LocalTime, Locale};
 use holdfast_ledger::show_times::lasts_several_days;
 
 /// Formats digits such as `1250.00` with their currency: `$1,250.00`, `5,000 JPY`.
@@ -21,6 +21,28 @@ pub fn money(digits: &str, currency: &str) -> String {
 /// Joins items as `A and B`.
 pub fn list(items: Vec<String>) -> String {
     items.into_iter().reduce(|first, next| t!("event-first-and-next", first, next)).unwrap_or_default()
+}
+
+/// Names days by their numbers and their dates, such as `2031-07-05`: `Sat 5 Jul`, or `Fri 4 Jul – Sun 6 Jul`.
+pub fn days<'a>(days: impl IntoIterator<Item = (u32, &'a str)>) -> String {
+    let name = |(_, date): &(u32, &str)| {
+        let mut parts = date.split('-');
+        let (year, month, day) =
+            (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
+        Some(Locale::current().date(DateStyle::WithoutYear, LocalTime { year, month, day, hour: 0, minute: 0 }))
+    };
+    let days: Vec<_> = days.into_iter().collect();
+    let runs = days.chunk_by(|one, next| one.0 + 1 == next.0).flat_map(|run| match run {
+        [first, _, .., last] => Vec::from_iter(name(first).zip(name(last)).map(|(from, to)| format!("{from} – {to}"))),
+        _ => run.iter().filter_map(name).collect(),
+    });
+    list(runs.collect())
+}
+
+/// Adds to a ticket's kind the [`days`] that it names, or that it is an add-on: `Saturday · Sat 5 Jul`.
+pub fn kind_with_days(kind: &str, days: &str, is_add_on: bool) -> String {
+    let parts = [kind, if is_add_on { t!("add-on-no-admission") } else { days }];
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
 }
 
 /// Formats a place as `Section 12, row 4, seat 7` or `Balcony, row A, seats 1–2`. `seats` has their labels and number.

@@ -6,6 +6,8 @@
 //! A file is a message of RFC 5546. A calendar replaces or cancels the entry with its `UID` if the `SEQUENCE` is higher,
 //! or if that is equal and the `DTSTAMP` is later.
 
+use std::ops::Range;
+
 use jiff::Timestamp;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -22,6 +24,8 @@ pub struct Entry {
     pub name: String,
     pub starts_ms: u64,
     pub ends_ms: Option<u64>,
+    /// The start of the first day and the end of the last, for a ticket that names days. Empty for an add-on.
+    pub days_ms: Option<Range<u64>>,
     /// With its city. Empty if it is not known.
     pub venue: String,
     /// Empty for a show without a ticket.
@@ -37,6 +41,14 @@ impl Entry {
     fn event(&self) -> (u64, &str, &str) {
         (self.starts_ms, &self.name, &self.venue)
     }
+}
+
+/// Returns the start and the end of an event: those of its show, or the days of its tickets if they all name days.
+fn times_ms(event: &[&Entry]) -> (u64, Option<u64>) {
+    let named: Option<Vec<&Range<u64>>> = event.iter().map(|entry| entry.days_ms.as_ref()).collect();
+    let days = named.unwrap_or_default().into_iter().filter(|days| !days.is_empty()).cloned();
+    let all = days.reduce(|one, other| one.start.min(other.start)..one.end.max(other.end));
+    all.map_or((event[0].starts_ms, event[0].ends_ms), |all| (all.start, Some(all.end)))
 }
 
 /// The shop, which is the `ORGANIZER` of its entries: it alone may change them.
@@ -73,14 +85,15 @@ pub fn file(publisher: Publisher<'_>, now_ms: u64, entries: &[Entry]) -> File {
         ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Holdfast//Tickets//EN"].map(String::from).to_vec();
     lines.push(format!("METHOD:{method}"));
     for event in events {
-        let Entry { identity, sequence, name, starts_ms, ends_ms, venue, notes, page, is_cancelled, .. } = event[0];
+        let Entry { identity, sequence, name, venue, notes, page, is_cancelled, .. } = event[0];
+        let (starts_ms, ends_ms) = times_ms(event);
         lines.extend([
             "BEGIN:VEVENT".to_string(),
             format!("UID:{:016x}@{host}", xxh3_64(identity.as_bytes())),
             format!("SEQUENCE:{}", as_integer(*sequence)),
             format!("DTSTAMP:{}", compact(now_ms)),
             format!("ORGANIZER;CN=\"{organiser}\":{address}"),
-            format!("DTSTART:{}", compact(*starts_ms)),
+            format!("DTSTART:{}", compact(starts_ms)),
             format!("SUMMARY:{}", escaped(name)),
         ]);
         lines.extend(ends_ms.map(|ms| format!("DTEND:{}", compact(ms))));
@@ -152,6 +165,7 @@ mod tests {
             name: name.clone(),
             starts_ms: 1_942_798_200_000,
             ends_ms: Some(1_942_801_800_000),
+            days_ms: None,
             venue: "Dodger Stadium, Los Angeles".into(),
             seat: format!("Row 4, seat {seat}"),
             notes: vec!["Doors open 18:00".into(), String::new()],
@@ -165,6 +179,12 @@ mod tests {
             assert!(content_type.ends_with("; method=PUBLISH") && text.contains("\r\nMETHOD:PUBLISH\r\n"), "{text}");
             assert_eq!(text.matches("BEGIN:VEVENT").count(), entries.len(), "{text}");
         }
+        // Day tickets and an add-on, and then a ticket for all days too.
+        let of_days = |days_ms| Entry { days_ms, ..entry(7) };
+        let mut entries = [86_400_000..90_000_000, 0..0, 3_600_000..7_200_000].map(Some).map(of_days).to_vec();
+        assert_eq!(times_ms(&Vec::from_iter(&entries)), (3_600_000, Some(90_000_000)));
+        entries.push(entry(8));
+        assert_eq!(times_ms(&Vec::from_iter(&entries)), (entry(8).starts_ms, entry(8).ends_ms));
         let File { content_type, text: file } = file(shop, 1_925_089_445_000, &[entry(7), entry(8)]);
         assert_eq!(content_type, "text/calendar; charset=utf-8; method=CANCEL");
         assert!(file.ends_with("END:VEVENT\r\nEND:VCALENDAR\r\n"), "{file}");

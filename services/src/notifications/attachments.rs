@@ -1,7 +1,7 @@
 //! The attachments of an email: an image of each QR code, the PDFs of tickets and receipts, and the calendar file.
 
 use holdfast_events::order_number::order_number;
-use holdfast_intake::display::ShowNotes;
+use holdfast_intake::display::{ShowNotes, kind_with_days};
 use holdfast_ledger::id::TicketId;
 use holdfast_printing::{Code, calendar, pdf, receipt};
 
@@ -78,10 +78,10 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
         if details.delivery.is_some() { holdfast_intake::display::sellers_code().into() } else { refund_rule };
     pdf::Ticket {
         show: details.event().into(),
-        starts: text(&details.starts_in_full()),
+        starts: text(&details.named_days().or_else(|| details.starts_in_full())),
         doors,
         venue,
-        kind: details.kind().into(),
+        kind: kind_with_days(details.kind(), "", details.is_add_on()),
         holder_name: text(&pass.holder_name),
         section: text(&details.section),
         row: text(&details.row),
@@ -90,7 +90,7 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
         price: pass.price.map(|paid| price(paid, pass.currency)).unwrap_or_default(),
         seller,
         refund_rule,
-        is_daily,
+        is_daily: is_daily && details.days.as_ref().is_none_or(|days| days.len() > 1),
         code,
     }
 }
@@ -117,8 +117,9 @@ fn entry(content: &EmailContent, key: &CalendarKey, details: &Details, page: Str
         name: details.event().into(),
         starts_ms: details.starts_at?.ms,
         ends_ms: details.show_id.and_then(|id| content.shows.get(&id)?.ends_at).map(|end| end.ms),
+        days_ms: details.days_ms(),
         venue,
-        seat: details.place(),
+        seat: if details.days.is_some() { details.short_name() } else { details.place() },
         notes: notes.lines(),
         page,
         is_cancelled: false,

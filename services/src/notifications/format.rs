@@ -1,5 +1,7 @@
 //! Formats times, amounts and tickets for emails.
 
+use std::ops::Range;
+
 use holdfast_events::wire::{Price, Time};
 use holdfast_intake::display;
 use holdfast_intake::moment::{Shown, Zone};
@@ -24,9 +26,41 @@ pub(super) struct Details {
     pub(super) time_zone: Option<String>,
     /// `code` or `seller` for a loose ticket.
     pub(super) delivery: Option<String>,
+    /// The numbers of the days on which it admits. `None` for all, and empty for an add-on.
+    pub(super) days: Option<Vec<u32>>,
+    #[serde(default)]
+    pub(super) day_times: Vec<Day>,
+}
+
+/// One day of a show.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Day {
+    number: u32,
+    date: String,
+    starts_at: Time,
+    ends_at: Option<Time>,
 }
 
 impl Details {
+    pub(super) fn is_add_on(&self) -> bool {
+        self.days.as_ref().is_some_and(Vec::is_empty)
+    }
+
+    /// Returns the days that it names: `Sat 5 Jul and Sun 6 Jul`.
+    pub(super) fn named_days(&self) -> Option<String> {
+        let days = display::days(self.day_times.iter().map(|day| (day.number, day.date.as_str())));
+        Some(days).filter(|days| !days.is_empty())
+    }
+
+    /// Returns the time from the first to the last day that it names. It is empty for an add-on.
+    pub(super) fn days_ms(&self) -> Option<Range<u64>> {
+        let Some((first, last)) = self.day_times.first().zip(self.day_times.last()) else {
+            return self.is_add_on().then_some(0..0);
+        };
+        Some(first.starts_at.ms..last.ends_at?.ms)
+    }
+
     pub(super) fn is_sent_by_seller(&self) -> bool {
         self.delivery.as_deref() == Some("seller")
     }
@@ -53,7 +87,8 @@ impl Details {
 
     /// Returns what tells the ticket apart from others of its show.
     pub(super) fn short_name(&self) -> String {
-        match (self.place(), self.kind()) {
+        let kind = display::kind_with_days(self.kind(), &self.named_days().unwrap_or_default(), self.is_add_on());
+        match (self.place(), kind.as_str()) {
             (place, "") if place.is_empty() => t!("ticket").into(),
             (place, "") => place,
             (place, kind) if place.is_empty() => kind.into(),
@@ -71,7 +106,8 @@ impl Details {
     pub(super) fn event_and_day(&self) -> String {
         let event = self.event();
         let day = self.zone().zip(self.starts_at).and_then(|(zone, starts)| zone.show_in_language(starts.ms));
-        day.map_or_else(|| event.into(), |shown| format!("{event}, {}", shown.day))
+        let day = self.named_days().or(day.map(|shown| shown.day));
+        day.map_or_else(|| event.into(), |day| format!("{event}, {day}"))
     }
 
     /// Returns everything that distinguishes the ticket from others. An example:
@@ -87,7 +123,7 @@ impl Details {
         let places = [("section", &self.section), ("row", &self.row), ("seat", &self.seat)];
         let places = places.iter().filter_map(|(name, value)| Some(format!("{name} {}", value.as_ref()?)));
         let places = places.collect::<Vec<_>>().join(", ");
-        let parts = [Some(venue), self.starts().map(|starts| starts.to_string()), Some(places)];
+        let parts = [Some(venue), self.named_days().or_else(|| self.starts_in_full()), Some(places)];
         parts.into_iter().flatten().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
     }
 
@@ -136,6 +172,8 @@ mod tests {
         let text = |text: &str| Some(text.to_string());
         let mut details = Details {
             delivery: None,
+            days: None,
+            day_times: Vec::new(),
             title: "Dodgers @ Giants".into(),
             show_id: None,
             event_name: text("Dodgers @ Giants"),
@@ -174,6 +212,26 @@ mod tests {
                 Details { title: title.into(), event_name, section, row, ..Details::default() }.short_name(),
                 name
             );
+        }
+    }
+
+    #[test]
+    fn a_ticket_names_its_days_or_that_it_admits_nobody() {
+        for (days, name) in [
+            (&[2][..], "Pass · Sat 5 Jul"),
+            (&[1, 3], "Pass · Fri 4 Jul and Sun 6 Jul"),
+            (&[1, 2, 3, 5], "Pass · Fri 4 Jul – Sun 6 Jul and Tue 8 Jul"),
+            (&[], "Pass · Add-on, no admission"),
+        ] {
+            let day = |number: &u32| Day {
+                number: *number,
+                date: format!("2031-07-0{}", number + 3),
+                starts_at: Time { ms: 0 },
+                ends_at: None,
+            };
+            let (title, event_name) = ("Fest, Pass".into(), Some("Fest".into()));
+            let (days, day_times) = (Some(days.to_vec()), days.iter().map(day).collect());
+            assert_eq!(Details { title, event_name, days, day_times, ..Details::default() }.short_name(), name);
         }
     }
 

@@ -21,7 +21,7 @@ const REPORTS: &str = "/deployment /instances /lost-charges /lost-charges/in-tra
 const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket AdvanceRoom ChangeEmail ChangePassword \
     CheckPayoutAccount ChooseWorkplace ClaimOperator CloseRoom ConfirmContact ConnectPayoutAccount CorrectBuyerEmail \
     CorrectEmail CorrectReceipts CountTokens CreateApiKey CreateDate CreateGate CreateShow CreateTaggedDate \
-    DisableWebhook EnableWebhook \
+    CreateTaggedGate DisableWebhook EnableWebhook \
     EnterRoom EraseGuest EraseUser ForceClaimToken ForgetLocks InviteStaff MessageBuyers NoteOperation PinApiKey \
     PlaceSeats PreferLeaders PublishShow PutOrganiserLogo PutOrganiserWebhook PutPicture PutProfile PutRoom \
     PutTaggedProfile PutVenuePicture PutWebhook RaiseLineage RaiseVersion RecordEmailWithheld RecordLostAddress \

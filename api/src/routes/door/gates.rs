@@ -4,9 +4,9 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Gate, GateSecret, Permission};
-use holdfast_ledger::id::{GateId, ShowId};
-use holdfast_ledger::limits::GATE_CHARS_MAX;
+use holdfast_ledger::entities::{Gate, GateFields, GateSecret, Permission};
+use holdfast_ledger::id::{CategoryId, GateId, ShowId};
+use holdfast_ledger::limits::{CATEGORIES_PER_SHOW_MAX, GATE_CHARS_MAX};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
@@ -21,21 +21,36 @@ use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, PathTexts, acting, gate_token, idempotency, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Time};
 
 /// A gate to create.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewGate)]
+#[serde(rename_all = "camelCase")]
 pub struct GateBody<'a> {
     /// Up to 40 characters, such as `Door 1`. The rejection of a second scan shows it.
     #[serde(borrow)]
     #[schema(value_type = String)]
     name: Raw<'a>,
+    /// The only categories that it lists and admits. By default, these are all but add-ons. Requires cluster version 11.
+    #[schema(value_type = Option<Vec<EntityId>>)]
+    category_ids: Raw<'a>,
 }
 
 impl Members for GateBody<'_> {}
+
+impl GateBody<'_> {
+    fn read(&self) -> Result<(String, GateFields), ApiError> {
+        let mut errors = FieldErrors::default();
+        let name = errors.line(self.name, "name", GATE_CHARS_MAX);
+        let ids =
+            |raw| fields::array(raw, CATEGORIES_PER_SHOW_MAX)?.into_iter().map(|id| fields::id(Some(id))).collect();
+        let categories = errors.optional(self.category_ids, ids, "categoryIds", "Must be a list of ids of categories");
+        errors.settle(name.map(|name| (name, GateFields { categories })))
+    }
+}
 
 /// A gate of a show.
 #[derive(Serialize, ToSchema)]
@@ -45,6 +60,10 @@ struct GateView<'a> {
     #[schema(value_type = EntityId)]
     id: GateId,
     name: &'a str,
+    /// Absent if it admits all categories but add-ons.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Vec<EntityId>>)]
+    category_ids: Option<&'a [CategoryId]>,
     /// The value of the `Gate-Token` header. Absent once the gate is revoked, like `url`.
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<String>,
@@ -67,6 +86,7 @@ impl<'a> GateView<'a> {
         GateView {
             id,
             name: &gate.name,
+            category_ids: gate.tagged.categories.as_deref(),
             url: token.as_ref().map(|token| format!("{site}/gates/{}/{token}", gate.door.show)),
             token,
             admitted: gate.admitted,
@@ -93,13 +113,16 @@ pub async fn create(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let mut errors = FieldErrors::default();
-    let name = errors.line(body.parse_known::<GateBody>()?.name, "name", GATE_CHARS_MAX);
-    let (name, show): (String, ShowId) = (errors.settle(name)?, path_id(&id, "id")?);
+    let ((name, tagged), show): (_, ShowId) = (body.parse_known::<GateBody>()?.read()?, path_id(&id, "id")?);
     precondition::check_untagged(&headers)?;
     // A retry generates another secret, so the secret is not part of the request's hash.
-    let key = idempotency::key(&headers, format!("gate {show} {name}").as_bytes())?;
-    let command = Command::CreateGate { show, name, secret: GateSecret(rand::random()) };
+    let named: String = tagged.categories.iter().flatten().map(|id| format!("\n{id}")).collect();
+    let key = idempotency::key(&headers, format!("gate {show} {name}{named}").as_bytes())?;
+    let secret = GateSecret(rand::random());
+    let command = match tagged.categories {
+        Some(_) => Command::CreateTaggedGate { show, name, secret, tagged },
+        None => Command::CreateGate { show, name, secret },
+    };
     let done = app.propose(caller.actor(), key, command).await??;
     let Reply::Gate { gate: id } = done.reply else { unreachable!("creating a gate replies with its id") };
     let seen = app.read_own(done.index, |state| query::gate(state, id)).await?;

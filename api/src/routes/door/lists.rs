@@ -24,6 +24,7 @@ use crate::app::steps::Reach;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::{LONG_PAGE_ROWS_MAX, LongListing, Paging};
 use crate::extract::{PageQuery, PathText, QueryOf};
+use crate::model::days::DayView;
 use crate::routes::signed_ticket::check::Rejection;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
@@ -53,9 +54,9 @@ struct DoorView<'a> {
     /// The name of the gate whose token was sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     gate: Option<&'a str>,
-    /// The number of admitted tickets.
+    /// The number of admitted tickets, without add-ons. A gate with `categoryIds` counts its own admissions.
     admitted: u32,
-    /// The number of sold tickets.
+    /// The number of sold tickets, without add-ons. A gate with `categoryIds` counts those categories.
     expected: u32,
     /// The number of conflicts of offline scans.
     conflicts: u32,
@@ -67,6 +68,10 @@ struct DoorView<'a> {
     admits_from: Rfc3339,
     #[schema(value_type = Time)]
     admits_until: Rfc3339,
+    /// The days of a show that lasts more than 24 hours. Outside its `days`, the scan of a ticket needs `anyDay`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    day_times: Vec<DayView>,
     /// The issuer that codes are signed for.
     issuer: &'a str,
     /// The keys that have signed codes, retired ones included.
@@ -93,7 +98,7 @@ pub async fn door(
     PathText(id): PathText,
 ) -> Result<Response, ApiError> {
     let staff = credentials.check(&app, &id).await?;
-    let read = |state: &Ledger| Ok((query::door_counts(state, staff.door, &staff.show)?, query::node_keys(state)?));
+    let read = |state: &Ledger| Ok((staff.counts(state)?, query::node_keys(state)?));
     let seen = app.read(Consistency::Stale, read).await?;
     let (((counts, expected), keys), details) = (seen.value, &staff.show.details);
     let window = entry_window::of_show(&staff.show);
@@ -111,6 +116,7 @@ pub async fn door(
         now: rfc3339(app.now_ms()),
         admits_from: rfc3339(*window.start()),
         admits_until: rfc3339(*window.end()),
+        day_times: DayView::all(&staff.show),
         issuer: &app.settings.issuer,
         keys: keys.into_iter().map(|(kid, key)| CodeKey { kid, x: base64url_encode(&key.public_key) }).collect(),
     };
@@ -141,10 +147,11 @@ pub async fn door_list(
     QueryOf(paging): QueryOf<PageQuery>,
     LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
-    let door = credentials.check(&app, &id).await?.door;
+    let staff = credentials.check(&app, &id).await?;
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let Page { rows, next } = query::guests(state, door, "", after, limit)?;
-        let (valid, mut tickets) = (rows.into_iter().filter(|guest| guest.void.is_none()), DoorTickets::new(state));
+        let Page { rows, next } = query::guests(state, staff.door, "", after, limit)?;
+        let valid = rows.into_iter().filter(|guest| guest.void.is_none() && staff.takes(&guest.ticket));
+        let mut tickets = DoorTickets::new(state);
         Ok(Page { rows: valid.map(|guest| tickets.of_guest(guest)).collect::<Result<Vec<_>, _>>()?, next })
     };
     Ok(listing.respond(&collect(&app, &listing, &paging, find).await?, |row| row))
@@ -189,7 +196,7 @@ fn guest_views(state: &Ledger, staff: &Staff, guests: Vec<DoorGuest>) -> Result<
             ticket: tickets.of_guest(guest)?,
         })
     };
-    guests.into_iter().map(view).collect()
+    guests.into_iter().filter(|guest| staff.takes(&guest.ticket)).map(view).collect()
 }
 
 /// Returns the order that a search string names. Many names parse as an order number, but contain no digit.

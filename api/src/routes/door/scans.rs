@@ -7,6 +7,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::Ticket;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -23,6 +24,7 @@ use super::{barcodes, entry_window};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
 use crate::extract::body::JsonBody;
+use crate::routes::admission::would_admit;
 use crate::routes::signed_ticket::check::{self, Rejection};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
@@ -64,7 +66,7 @@ pub struct ScanBody<'a> {
     order_id: Raw<'a>,
     #[schema(value_type = Option<u32>)]
     issue: Raw<'a>,
-    /// Admits the holder although the show is on another day.
+    /// Admits the holder although the show, or the ticket, is for another day.
     #[schema(value_type = Option<bool>)]
     any_day: Raw<'a>,
 }
@@ -119,7 +121,7 @@ struct ScanView {
 }
 
 fn view(state: &Ledger, staff: &Staff, code: Option<Code>, reason: Option<Rejection>) -> Result<ScanView, StoreError> {
-    let (counts, expected_count) = query::door_counts(state, staff.door, &staff.show)?;
+    let (counts, expected_count) = staff.counts(state)?;
     let (admitted, admitted_count) = (reason.is_none(), counts.admitted);
     let mut view =
         ScanView { admitted, reason, ticket: None, event_name: None, starts_at: None, admitted_count, expected_count };
@@ -138,11 +140,13 @@ fn view(state: &Ledger, staff: &Staff, code: Option<Code>, reason: Option<Reject
     Ok(view)
 }
 
-/// Returns whether a scan would use a ticket up.
-fn would_admit(state: &Ledger, staff: &Staff, code: Code, now_ms: u64) -> Result<bool, StoreError> {
-    let ticket = query::ticket(state, code.ticket)?;
-    let is_doors = ticket.is_some_and(|it| (it.show, it.seller) == (Some(staff.door.show), staff.door.seller));
-    Ok(is_doors && query::validity(state, code)?.is_ok() && query::admission_at(state, code.ticket, now_ms)?.is_none())
+/// Returns whether a scan would admit a ticket that is not for today.
+fn is_for_other_day(state: &Ledger, staff: &Staff, code: Code, now_ms: u64) -> Result<bool, StoreError> {
+    let is_doors = |it: &Ticket| (it.show, it.seller) == (Some(staff.door.show), staff.door.seller) && staff.takes(it);
+    let Some(ticket) = query::ticket(state, code.ticket)?.filter(is_doors) else { return Ok(false) };
+    let is_today =
+        entry_window::of_show(&staff.show).contains(&now_ms) && staff.show.is_among_days(ticket.tagged.days, now_ms);
+    Ok(!is_today && would_admit(state, code, now_ms)?)
 }
 
 /// Admits the holder of a code. Returns the rejection, if any, and the log index at which the result can be read.
@@ -154,8 +158,8 @@ async fn admit(
     any_day: bool,
 ) -> Result<(Option<Rejection>, u64), ApiError> {
     let now_ms = app.now_ms();
-    if !any_day && !entry_window::of_show(&staff.show).contains(&now_ms) {
-        let seen = app.read(Consistency::Stale, |state| would_admit(state, staff, code, now_ms)).await?;
+    if !any_day && (staff.show.day_count() > 1 || !entry_window::of_show(&staff.show).contains(&now_ms)) {
+        let seen = app.read(Consistency::Stale, |state| is_for_other_day(state, staff, code, now_ms)).await?;
         if seen.value {
             return Ok((Some(Rejection::OtherDay), seen.index));
         }

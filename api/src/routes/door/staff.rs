@@ -7,7 +7,7 @@ use std::convert::Infallible;
 
 use axum::extract::FromRequestParts;
 use holdfast_ledger::command::{Actor, Scanner};
-use holdfast_ledger::entities::{Door, Gate, Permission, Show};
+use holdfast_ledger::entities::{Door, DoorCounts, Gate, GateFields, Permission, Show, Ticket};
 use holdfast_ledger::id::{GateId, ShowId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
@@ -52,6 +52,24 @@ pub struct Staff {
 }
 
 impl Staff {
+    /// Returns whether they list and admit a ticket of their door. Add-ons need a gate that names them.
+    pub fn takes(&self, ticket: &Ticket) -> bool {
+        self.gate.as_ref().map_or(&GateFields::default(), |(_, gate)| &gate.tagged).takes(ticket)
+    }
+
+    /// Returns the door's counters and the number of tickets that are expected. A gate that names categories counts
+    /// its own admissions, and the tickets of those categories.
+    pub fn counts(&self, state: &Ledger) -> Result<(DoorCounts, u32), StoreError> {
+        let (counts, expected) = query::door_counts(state, self.door, &self.show)?;
+        let Some((id, Gate { tagged: GateFields { categories: Some(named), .. }, .. })) = &self.gate else {
+            return Ok((counts, expected));
+        };
+        let categories = query::categories(state, &self.show)?;
+        let expected = categories.iter().filter(|(id, _)| named.contains(id)).map(|(_, it)| it.stock.sold).sum();
+        let admitted = query::gate(state, *id)?.map_or(0, |gate| gate.admitted);
+        Ok((DoorCounts { admitted, ..counts }, expected))
+    }
+
     pub fn scanner(&self) -> Scanner {
         match &self.gate {
             Some((id, _)) => Scanner::Gate(*id),

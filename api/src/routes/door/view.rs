@@ -37,6 +37,9 @@ pub struct DoorTicket {
     /// The name of its category, in an organised show.
     #[serde(skip_serializing_if = "Option::is_none")]
     category: Option<String>,
+    /// The numbers of the show's days on which it admits. Absent for all days, and empty for an add-on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    days: Option<Vec<u32>>,
     /// The name of its price, such as "Reduced", for which staff may ask for proof.
     #[serde(skip_serializing_if = "Option::is_none")]
     price_name: Option<String>,
@@ -144,6 +147,7 @@ impl DoorTicket {
             barcode_hash: None,
             title: ticket.title,
             category: None,
+            days: ticket.tagged.days.map(|days| days.numbers().collect()),
             price_name: None,
             name: None,
             answers: Vec::new(),

@@ -5,7 +5,7 @@ use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{ChangeFields, DateDetails, ShowChange};
 use holdfast_ledger::entities::{Question, Show, ShowDetails, ShowFields, ShowStatus, TaxRate, TaxRateError};
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::limits::{DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX};
+use holdfast_ledger::limits::{CAPACITY_MAX, DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -49,6 +49,11 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     ends_at: Raw<'a>,
+    /// The most standing tickets on each day, in all categories together. Seats and add-ons do not count. Requires
+    /// cluster version 11.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<u32>, maximum = 1_000_000)]
+    capacity: Raw<'a>,
     /// `true`: the checkout asks for the buyer's name. It stands for the first question of kind `name` per `order`.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
@@ -148,7 +153,8 @@ impl ShowBody<'_> {
         // A copy of a show that has only the flag needs no newer cluster.
         date.extras.asks_name |= questions.take_if(|questions| *questions == [Question::implied()]).is_some();
         let tax_rate = tax_rate(filled(self.tax_rate), &mut errors).filter(|rate| *rate != TaxRate::ZERO);
-        errors.settle(currency.map(|currency| (date, currency, ShowFields { tax_rate, questions })))
+        let capacity = self.capacity(&mut errors).flatten();
+        errors.settle(currency.map(|currency| (date, currency, ShowFields { tax_rate, questions, capacity })))
     }
 
     /// Returns this change of a show.
@@ -179,6 +185,7 @@ impl ShowBody<'_> {
         let tagged = ChangeFields {
             tax_rate,
             questions,
+            capacity: self.capacity(&mut errors).filter(|capacity| *capacity != show.capacity()),
             is_correction: is_correction.then_some(()),
             sale_has_followed: (all_dates && moved_sale_ms.is_some()).then_some(()),
             ..ChangeFields::default()
@@ -208,6 +215,10 @@ impl ShowBody<'_> {
         let production = filled(self.production_id)
             .and_then(|raw| errors.require(fields::id(Some(raw)), "productionId", "Must be the id of a production"));
         DateDetails { details, extras, production }
+    }
+
+    fn capacity(&self, errors: &mut FieldErrors) -> Option<Option<u32>> {
+        fields::changed(self.capacity, |raw| raw.and_then(|_| errors.number(raw, "capacity", 0..=CAPACITY_MAX)))
     }
 
     fn currency(&self) -> Option<Currency> {

@@ -5,9 +5,11 @@ use axum::response::Response;
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{CategoryEdit, Edit, NewCategory, PriceEdit, PricedCategory};
-use holdfast_ledger::entities::{PriceRules, Show, TaxRate};
+use holdfast_ledger::entities::{Days, PriceRules, Show, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
-use holdfast_ledger::limits::{CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX};
+use holdfast_ledger::limits::{
+    CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, DAYS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX,
+};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::secret::Secret;
@@ -54,6 +56,12 @@ pub struct CategoryBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<u32>, maximum = 1_000_000)]
     capacity: Raw<'a>,
+    /// The days of the show on which a standing ticket admits, counted from 1. By default, it admits on all. An empty
+    /// list makes the category an add-on, which is sold only with a ticket. The days cannot change while buyers hold
+    /// tickets or wait for them. Requires cluster version 11.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Vec<u32>>)]
+    days: Raw<'a>,
     /// Up to 8 additional prices, which share the category's stock.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<NamedPriceBody>>)]
@@ -202,8 +210,20 @@ impl CategoryBody<'_> {
         let tax_rate = changed(self.tax_rate, |raw| tax_rate(raw, &mut errors).unwrap_or(default_rate));
         let code_only = changed(self.code_only, |raw| errors.flag(raw, "codeOnly"));
         let by_name_only = by_name_only.or(is_new.then_some(is_wheelchair));
-        errors.settle(Some(CategoryEdit { name, price, capacity, by_name_only, tax_rate, code_only, prices }))
+        let days = changed(self.days, |raw| raw.and_then(|_| days(raw, &mut errors)));
+        let days = days.filter(|days| days.is_some() || versions::has_day_tickets(app.cluster_version()));
+        errors.settle(Some(CategoryEdit { name, price, capacity, by_name_only, tax_rate, code_only, prices, days }))
     }
+}
+
+fn days(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<Days> {
+    let number = |raw| u32::try_from(fields::unsigned(Some(raw))?).ok();
+    let numbers = fields::array(raw, DAYS_MAX as usize).and_then(|sent| sent.into_iter().map(number).collect());
+    let days = numbers.and_then(|numbers: Vec<u32>| Days::of(numbers));
+    if days.is_none() {
+        errors.add("days", "invalid", format!("Must be a list of numbers from 1 to {DAYS_MAX}"));
+    }
+    days
 }
 
 fn named_prices(raw: Raw<'_>, target: &Target, errors: &mut FieldErrors) -> Vec<PriceEdit> {

@@ -25,6 +25,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, Limited, PathText, QueryOf, ReadQuery, idempotency};
+use crate::model::days::DayView;
 use crate::model::discounts::ShowDiscountView;
 use crate::model::shows::ShowView;
 use crate::routes::price_codes::{Audience, CodeQuery, discount_in};
@@ -113,6 +114,7 @@ impl Detailed {
     /// Returns the show as its reader sees it, who has given `code`.
     pub fn view(&self, code: Option<&str>) -> ShowView<'_> {
         let mut view = ShowView::new(&self.stocked);
+        view.day_times = DayView::all(&self.stocked.show);
         view.seller.clone_from(&self.seller);
         for question in self.stocked.show.all_questions().iter() {
             match question.is_hidden {
@@ -131,7 +133,10 @@ impl Detailed {
         view.accepts_codes = self.categories.iter().flat_map(|(_, row)| &row.prices).any(|it| it.rules.code.is_some());
         view.accepts_codes |= self.has_discounts;
         let seen = self.categories.iter().filter(|(_, row)| audience.sees(row));
-        view.free += seen.clone().filter(|(_, row)| row.code_only).map(|(_, row)| row.stock.free).sum::<u32>();
+        if seen.clone().any(|(_, row)| row.code_only) {
+            let (show, all) = (&self.stocked.show, self.categories.iter().map(|(_, row)| row));
+            view.free = show.stock_of(all, |row| audience.sees(row) && !show.is_after_days(row.days, now_ms)).free;
+        }
         view.categories = Some(seen.map(|(id, row)| audience.category(*id, row, &self.stocked.show)).collect());
         view
     }

@@ -242,8 +242,10 @@ impl Scan<'_> {
                 (Source::OfSeller(seller), None) => stocked.own = Some(query::stock_of_seller(state, id, *seller)?),
                 (Source::OfSeller(_), Some(_)) => {
                     // The organiser's staff also see the categories that sell only by code.
-                    let hidden = query::categories(state, &stocked.show)?.into_iter().filter(|(_, it)| it.code_only);
-                    stocked.availability.stock.free += hidden.map(|(_, it)| it.stock.free).sum::<u32>();
+                    let (show, categories) = (&stocked.show, query::categories(state, &stocked.show)?);
+                    let all = categories.iter().map(|(_, it)| it);
+                    stocked.availability.stock.free =
+                        show.stock_of(all, |it| !show.is_after_days(it.days, self.now_ms)).free;
                 }
                 _ => {}
             }

@@ -6,6 +6,7 @@
 mod body;
 mod categories;
 mod changes;
+mod days;
 mod details;
 mod dry_run;
 mod jobs;
@@ -45,7 +46,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(details::revise), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["concurrent_change currency_differs show_cancelled show_exists too_many_moves too_many_names"])
-        .errors(&["too_many_questions"])
+        .errors(&["capacity_too_low too_many_questions too_many_standing_categories"])
         .errors(&[ALL_DATES, PRODUCTIONS])
         .route(routes!(productions::delete_draft), Need::Sell, Load::Exempt)
         .takes_if_match()
@@ -70,10 +71,11 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(jobs::list), Need::SellOrRead, Load::Exempt)
         .route(routes!(categories::create), Need::Sell, Load::Exempt)
         .errors(&["category_exists limit_too_low show_cancelled too_many_categories", ALL_DATES, PRICES])
+        .errors(&["too_many_standing_categories"])
         .route(routes!(categories::change), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["capacity_too_low category_exists category_not_found limit_too_low show_cancelled"])
-        .errors(&[ALL_DATES, PRICES])
+        .errors(&["category_in_use too_many_standing_categories", ALL_DATES, PRICES])
         .route(routes!(productions::delete_category), Need::Sell, Load::Exempt)
         .errors(&["category_in_use category_not_found show_cancelled too_many_categories", ALL_DATES])
         .route(routes!(seat_map::list), Need::SellOrRead, Load::Look)
@@ -84,6 +86,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(plan::import), Need::Sell, Load::Begin)
         .errors(&["category_exists outside_plan seat_taken seat_twice segment_too_long show_cancelled"])
         .errors(&["too_many_categories too_many_listings too_many_seats too_many_sections unknown_category", PRICES])
+        .errors(&["too_many_standing_categories"])
         .merge(venue_map::routes())
         .route(routes!(picture::put), Need::Sell, Load::Exempt)
         .takes_if_match()
@@ -102,7 +105,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["no_adjacent_seats"])
         .errors(&["buyer_limit cooling_down own_ticket price_not_available sale_ended sale_not_started"])
         .errors(&["seller_banned show_cancelled show_not_published stock_available too_many_locks_from_address"])
-        .errors(&["too_many_places too_many_tickets verified_account_required", PASSES])
+        .errors(&["ticket_required too_many_places too_many_tickets verified_account_required", PASSES])
         .route(routes!(waiting_list::leave), Need::Buy, Load::Exempt)
         .route(routes!(waiting_list::list), Need::Read, Load::Exempt)
 }

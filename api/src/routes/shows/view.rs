@@ -51,6 +51,8 @@ impl<'a> ShowView<'a> {
             time_zone: details.zone.as_deref().map(Cow::from),
             starts_at: rfc3339(details.starts_ms),
             ends_at: show.extras.ends_ms.map(rfc3339),
+            day_times: Vec::new(),
+            capacity: show.capacity(),
             doors_at: details.doors_ms.map(rfc3339),
             sale_starts_at: details.sale_starts_ms.map(rfc3339),
             sale_ends_at: details.sale_ends_ms.map(rfc3339),

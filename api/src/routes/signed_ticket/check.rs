@@ -57,7 +57,9 @@ pub enum Rejection {
     OtherShow,
     /// At a door: another seller has sold it.
     OtherSeller,
-    /// At a door: its show is not today, and `anyDay` was not sent.
+    /// At a door: the gate does not admit its category, or it is an add-on and the gate names no category.
+    OtherGate,
+    /// At a door: its show is not today, or it is for other days of the show, and `anyDay` was not sent.
     OtherDay,
     /// At a door: the scan is a retry of one that was undone.
     Undone,
@@ -87,6 +89,7 @@ impl Rejection {
         Some(match refusal.code() {
             "already_admitted" => Rejection::Admitted,
             "other_show" => Rejection::OtherShow,
+            "other_gate" => Rejection::OtherGate,
             "not_owner" => Rejection::OtherSeller,
             "scan_undone" => Rejection::Undone,
             "ticket_not_found" | "order_not_found" => Rejection::UnknownOrder,

@@ -98,6 +98,8 @@ impl Members for TicketBody<'_> {
         "refunded",
         "showId",
         "categoryId",
+        "days",
+        "dayTimes",
         "sellerGone",
         "createdAt",
     ];

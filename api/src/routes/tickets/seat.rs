@@ -6,13 +6,19 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{Ticket, TicketDetails};
 use holdfast_ledger::id::ShowId;
 
+use crate::model::days::DaysView;
 use crate::model::payouts::DeliveryName;
 use crate::model::seat::SeatView;
 
 impl<'a> SeatView<'a> {
     pub fn new(ticket: &'a Ticket) -> SeatView<'a> {
         let seat = SeatView::of(ticket.show, &ticket.details, ticket.timing.zone.as_deref());
-        SeatView { lasts_until: ticket.lasts_until_ms.map(rfc3339), delivery: DeliveryName::of(ticket), ..seat }
+        SeatView {
+            lasts_until: ticket.lasts_until_ms.map(rfc3339),
+            admits: DaysView::of(ticket),
+            delivery: DeliveryName::of(ticket),
+            ..seat
+        }
     }
 
     pub fn of(show_id: Option<ShowId>, details: &'a TicketDetails, time_zone: Option<&'a str>) -> SeatView<'a> {
@@ -25,6 +31,7 @@ impl<'a> SeatView<'a> {
             seat: details.seat.as_deref().map(Cow::from),
             starts_at: details.starts_ms.map(rfc3339),
             lasts_until: None,
+            admits: DaysView::default(),
             delivery: None,
             time_zone: time_zone.map(Cow::from),
         }

@@ -12,6 +12,7 @@ use holdfast_raft::node::Consistency;
 use crate::app::clock::ReadTime;
 use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
+use crate::model::days::DaysView;
 use crate::model::payouts::DeliveryName;
 use crate::model::tickets::TicketView;
 use crate::versions;
@@ -85,8 +86,10 @@ impl<'a> TicketView<'a> {
             Holding::Locked { order } | Holding::Sold { order } => Some(order),
             Holding::Free | Holding::Offered { .. } => None,
         };
-        let details = &ticket.details;
+        let (details, DaysView { days, day_times }) = (&ticket.details, DaysView::of(ticket));
         TicketView {
+            days,
+            day_times,
             id,
             title: Cow::from(&ticket.title),
             price: Price::new(ticket.price_minor, ticket.currency),

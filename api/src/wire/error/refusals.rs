@@ -88,6 +88,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         GateNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         GateRevoked => (StatusCode::FORBIDDEN, "This gate's link was revoked"),
         OtherShow { .. } => (StatusCode::CONFLICT, "This ticket is for another show"),
+        OtherGate { .. } => (StatusCode::CONFLICT, "This ticket is for another gate"),
         ScanUndone => (StatusCode::CONFLICT, "This scan was undone"),
         NotAdmitted { .. } => (StatusCode::CONFLICT, "This ticket is not used, or another scan has used it"),
 
@@ -116,6 +117,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         SoldOut { .. } => (StatusCode::CONFLICT, "Fewer tickets are left than you asked for"),
         NoAdjacentSeats { .. } => (StatusCode::CONFLICT, "That many seats are not free side by side"),
         AboveMaxPrice { .. } => (StatusCode::CONFLICT, "The remaining tickets cost more than your highest price"),
+        TicketRequired => (StatusCode::CONFLICT, "An add-on is sold only with a ticket for its show"),
         BuyerLimit { .. } => (StatusCode::CONFLICT, "This would exceed the show's limit of tickets per buyer"),
         StockAvailable => (StatusCode::CONFLICT, "These tickets are available; you can buy them now"),
         TicketChanged { .. } => {
@@ -167,6 +169,7 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         ),
         Bound::Shows => (StatusCode::CONFLICT, "You have reached your limit of shows; an operator can raise it"),
         Bound::Categories => (StatusCode::CONFLICT, "The show has too many categories"),
+        Bound::SharingCategories => (StatusCode::CONFLICT, "Too many standing categories would share the capacity"),
         Bound::Seats => (StatusCode::CONFLICT, "The show has too many seats"),
         Bound::Sections => (StatusCode::CONFLICT, "The show has too many sections"),
         Bound::DiscountCodes => {
@@ -218,7 +221,9 @@ fn field_name(field: Field) -> &'static str {
         Field::Starts => "startsAt",
         Field::Doors => "doorsAt",
         Field::Street => "address",
-        Field::Ends => "endsAt",
+        Field::Ends | Field::NamedDay => "endsAt",
+        Field::Days => "days",
+        Field::GateCategories => "categoryIds",
         Field::Order => "orderId",
         Field::Method => "method",
         Field::PaymentMethods => "methods",
@@ -233,7 +238,7 @@ fn field_name(field: Field) -> &'static str {
         Field::Capacity => "capacity",
         Field::Segments => "segments",
         Field::Quantity => "quantity",
-        Field::Categories => "categoryId",
+        Field::Categories | Field::AddOn => "categoryId",
         Field::Amount => "amount",
         Field::Message => "message",
         Field::Move => "startsAt",

@@ -67,6 +67,9 @@ pub(super) fn message(refusal: &Refusal) -> Option<String> {
             format!("Seat {seat} is outside the plan: x and y must be from 0 to {}", Point::SIDE)
         }
         Refusal::TooMany { what: Bound::Sections, max } => format!("A show has at most {max} sections"),
+        Refusal::TooMany { what: Bound::SharingCategories, max } => {
+            format!("At most {max} standing categories can share a capacity")
+        }
         Refusal::CapacityTooLow { taken } => {
             format!("The capacity cannot be below the {taken} locked and sold tickets")
         }
@@ -77,7 +80,9 @@ pub(super) fn message(refusal: &Refusal) -> Option<String> {
         Refusal::TooMany { what: Bound::Moves, max } => format!("A show can be moved at most {max} times"),
         Refusal::TooMany { what: Bound::Messages, max } => format!("A show's buyers get at most {max} messages"),
         Refusal::CategoryInUse { locked, sold } if locked + sold > 0 => {
-            format!("This category cannot be deleted: {sold} of its tickets are sold, and {locked} are held")
+            format!(
+                "This category cannot be deleted or get other days: {sold} of its tickets are sold, and {locked} are held"
+            )
         }
         Refusal::DateRejects { starts_ms, zone, cause, .. } => {
             let zone = zone.as_deref().and_then(|name| Zone::read(name).ok()).unwrap_or_else(Zone::utc);
@@ -111,6 +116,10 @@ fn rule(field: Field) -> Option<String> {
         Field::Method => "An order keeps its locked prices, so it cannot become complimentary".into(),
         Field::Doors => "The doors cannot open after the start".into(),
         Field::Move => "A move needs another start, venue or city".into(),
+        Field::Days => "Only a standing category can name days, and only days that its show has".into(),
+        Field::NamedDay => "A category admits on a day that the show would no longer have".into(),
+        Field::AddOn => "A ticket and an add-on cannot be exchanged for each other".into(),
+        Field::GateCategories => "Name one or more of the show's categories, each once".into(),
         Field::Ends => "The end must be after the start".into(),
         Field::RefundsUntil => "Buyers need at least 2 days to ask for a refund, or the time until the start".into(),
         Field::Message => "The message is empty or too long, or has hidden characters".into(),

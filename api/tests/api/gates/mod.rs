@@ -2,6 +2,7 @@
 
 use holdfast_testkit::gates::*;
 
+mod days;
 mod offline;
 mod scans;
 mod search_steps;

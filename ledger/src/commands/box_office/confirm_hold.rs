@@ -124,8 +124,13 @@ fn check_still_free<S: Write>(
     }
     for (category, lines) in &standing {
         let exists = entry.show_required(show)?.has_category(*category);
-        is_free = is_free && exists && has_room(entry.category_required(*category)?, lines.len() as u32);
+        is_free = is_free && exists && {
+            let category = entry.category_required(*category)?;
+            has_room(category, lines.len() as u32) && !category.has_other_days_since(order.created_ms)
+        };
     }
+    let wanted = standing.iter().map(|(category, lines)| (*category, lines.len() as u32));
+    is_free = is_free && settle(entry.check_days(show, wanted, &[]))?.is_ok();
     if is_free && entry.limits_allow(order, tickets)? {
         Ok(standing)
     } else {

@@ -7,6 +7,7 @@
 //! - A ticket that was admitted, passed on, listed, disputed or refunded is rejected.
 //! - Since version 9, a seat that is both old and new stays as it is, a kept seat stays kept back, and the old tickets
 //!   leave the buyer's request for a refund.
+//! - Since version 11, the old tickets make room in a shared capacity, and an add-on is exchanged only for an add-on.
 //!
 //! Stories: "tickets are exchanged", "an exchange is rejected with its reason", "an exchange ends what
 //! belonged to the old tickets".
@@ -15,7 +16,7 @@ use super::issue_tickets::{check_open, check_seat, has_room};
 use crate::best_available::shortage;
 use crate::command::{Exchange, ExchangeStock};
 use crate::commands::refunds::refund_lines::check_tickets;
-use crate::entities::{Holding, Order, Permission, RefundCause};
+use crate::entities::{Holding, Order, Permission, RefundCause, Ticket};
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::id::{OrderId, ShowId, TicketId};
 use crate::limits::EXCHANGES_PER_ORDER_MAX;
@@ -102,15 +103,25 @@ fn check_date<S: Write>(entry: &mut Entry<S>, from: ShowId, to: ShowId) -> Resul
     Ok(())
 }
 
+fn check_same_kind(old: &[Ticket], is_add_on: bool) -> Result<(), Refusal> {
+    if old.iter().all(|it| it.is_add_on() == is_add_on) {
+        Ok(())
+    } else {
+        Err(Refusal::Invalid { field: Field::AddOn })
+    }
+}
+
 /// Returns the new tickets. An order has each ticket in one line only, also after its refund.
 fn new_tickets<S: Write>(entry: &mut Entry<S>, order: &Order, exchange: &Exchange) -> Result<Vec<TicketId>, Stop> {
     let is_in_order = |ticket: &TicketId| order.lines.iter().any(|line| line.ticket == *ticket);
+    let old = exchange.tickets.iter().map(|id| entry.ticket_required(*id)).collect::<Result<Vec<_>, _>>()?;
     let tickets = match &exchange.stock {
         ExchangeStock::Seats(seats) if seats.len() != exchange.tickets.len() => {
             return Err(Refusal::Invalid { field: Field::Tickets }.into());
         }
         ExchangeStock::Seats(seats) => {
             check_tickets(seats)?;
+            check_same_kind(&old, false)?;
             seats.iter().try_for_each(|seat| check_seat(entry, exchange.to, *seat).map(drop))?;
             seats.clone()
         }
@@ -119,9 +130,16 @@ fn new_tickets<S: Write>(entry: &mut Entry<S>, order: &Order, exchange: &Exchang
                 return Err(Refusal::CategoryNotFound.into());
             }
             let (category, quantity) = (entry.category_required(*id)?, exchange.tickets.len() as u32);
-            if !has_room(category, quantity) {
+            check_same_kind(&old, category.is_add_on())?;
+            let fits = match category.share {
+                Some(_) => !category.is_promised() && category.own_free() >= quantity,
+                None => has_room(category, quantity),
+            };
+            if !fits {
                 return Err(shortage(quantity, std::iter::once(category)).into());
             }
+            let gone: Vec<_> = old.iter().filter_map(|ticket| Some(ticket.allocation?.category)).collect();
+            entry.check_days(exchange.to, [(*id, quantity)], &gone)?;
             let mut tickets = Vec::new();
             for (ticket, row) in entry.tickets_for(*id, quantity)? {
                 tickets.push(if row.is_standing() && is_in_order(&ticket) {

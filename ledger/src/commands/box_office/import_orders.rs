@@ -145,19 +145,17 @@ fn check_stock<S: Write>(
             ImportStock::Category(_) => return Err(Refusal::CategoryNotFound.into()),
         }
     }
+    let mut gone = Vec::new();
     for ticket in voided.keys() {
-        let standing = entry.ticket_required(*ticket)?.allocation.filter(|it| it.seat.is_none());
-        if let Some(count) = standing.and_then(|it| wanted.get_mut(&it.category)) {
-            *count = count.saturating_sub(1);
-        }
+        gone.extend(entry.ticket_required(*ticket)?.allocation.filter(|it| it.seat.is_none()).map(|it| it.category));
     }
-    for (category, count) in wanted {
-        let free = entry.category_required(category)?.stock.free;
-        if free < count {
+    for (category, count) in &wanted {
+        let free = entry.category_required(*category)?.own_free();
+        if free < count.saturating_sub(gone.iter().filter(|other| *other == category).count() as u32) {
             return Err(Refusal::SoldOut { largest: free }.into());
         }
     }
-    Ok(())
+    entry.check_days(id, wanted, &gone)
 }
 
 /// Refunds a ticket whose money the other system has returned, and puts its seat on sale unless that is kept back.

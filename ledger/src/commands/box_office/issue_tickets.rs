@@ -190,6 +190,7 @@ fn plan<'a, S: Write>(
             return Err(shortage(quantity, std::iter::once(category)).into());
         }
     }
+    entry.check_days(issue.show, plan.iter().map(|(id, items)| (*id, items.len() as u32)), &[])?;
     Ok(plan)
 }
 

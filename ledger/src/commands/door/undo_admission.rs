@@ -38,7 +38,7 @@ pub(crate) fn run<S: Write>(
         return Err(Refusal::TooMany { what: Bound::Undos, max: UNDOS_PER_TICKET_MAX }.into());
     }
     if let Some((door, _)) = expected_at(&ticket) {
-        entry.count_admission(door, id, -1)?;
+        entry.count_admission(door, (id, &ticket), -1)?;
     }
     entry.state.remove(Table::Admissions, id.as_bytes())?;
     entry.state.put(Table::LastScans, id.as_bytes(), &LastScan { is_undone: true, undos: last.undos + 1, ..last })?;

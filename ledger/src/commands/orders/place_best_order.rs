@@ -12,6 +12,7 @@
 //! - Since version 10, the code of a discount lowers the prices after they were compared with the buyer's.
 //! - Expired locks of other buyers count as live until the sweep has ended them.
 //! - The result is an ordinary order, within the policy's limits and the show's limit for each buyer.
+//! - Since version 11, a category whose days are over sells nothing, and an add-on is chosen only by name.
 //! - An active waiting room requires a pass once the sale has started.
 //!
 //! Stories: "a party gets the best adjacent seats", "standing tickets are counted", "a buyer has a limit", "prices have
@@ -47,14 +48,14 @@ pub(crate) fn run<S: Write>(
         entry.check_pass(id, user)?;
     }
     let access = PriceAccess::Buyer { now_ms: entry.now_ms(), code };
-    let show = entry.show_required(id)?;
-    let (ids, currency) = (show.categories.clone(), show.currency);
+    let ids = entry.show_required(id)?.categories.clone();
     ids.iter().try_for_each(|id| entry.category_required(*id).map(drop))?;
+    let show = entry.cached.shows.required(entry.state, *id.as_bytes())?;
     let categories: Vec<_> =
         ids.into_iter().filter_map(|id| Some((id, entry.cached.categories.peek(*id.as_bytes())?))).collect();
     let mut chosen: Vec<(CategoryId, Vec<Option<String>>)> = Vec::with_capacity(parties.len());
     for party in parties {
-        let (category, names) = choose_category(party, currency, &categories, access, has_current)?;
+        let (category, names) = choose_category(party, show, &categories, access, has_current)?;
         if chosen.iter().any(|(other, _)| *other == category) {
             return Err(invalid.into());
         }

@@ -20,6 +20,7 @@ use std::collections::BTreeMap;
 use crate::command::{Seen, Wanted, WantedSeat};
 use crate::compat::OrderRequest;
 use crate::entities::{Holding, PriceAccess, Ticket};
+use crate::entry::orders::add_ons::limited_among;
 use crate::entry::orders::discounts::{Quote, check_chargeable};
 use crate::entry::orders::locks::{Pick, count_by_show};
 use crate::entry::{Caller, Decided, Entry, Stop};
@@ -77,8 +78,9 @@ pub(crate) fn run<S: Write>(
     }
     let access = PriceAccess::Buyer { now_ms: entry.now_ms(), code };
     names.iter().try_for_each(|(category, names)| entry.check_prices(*category, names, access, None))?;
-    for (show, quantity) in count_by_show(picks.iter().map(|pick| &pick.ticket)) {
-        entry.check_buyer(show, user, quantity)?;
+    let tickets = || picks.iter().map(|pick| &pick.ticket);
+    for show in count_by_show(tickets()).into_keys() {
+        entry.check_buyer(show, user, limited_among(show, tickets()))?;
     }
     entry.check_limits(user, picks.len() as u32)?;
     entry.apply_code(code, &mut quotes)?;
@@ -119,6 +121,9 @@ fn checked_in_show<S: Write>(
         entry.check_pass(show, user)?;
     }
     if ticket.is_listing() {
+        if ticket.tagged.days.is_some() {
+            entry.check_days_ahead(allocation.category)?;
+        }
         return Ok(ticket);
     }
     // This comes before the check of the amount, whose refusal would reveal a hidden price.

@@ -17,6 +17,7 @@
 //! seat", "late money buys nothing after the event", "a late payment counts against the first guest".
 
 use crate::entities::{CancelReason, Fence, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket};
+use crate::entry::orders::add_ons::limited_among;
 use crate::entry::orders::locks::count_by_show;
 use crate::entry::{Caller, Decided, Entry, settle, unchanged};
 use crate::event::EventType;
@@ -106,8 +107,12 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
     Ok(entry.limits_allow(order, &tickets)? && shows_allow(entry, order, &tickets)?)
 }
 
-/// Returns whether a ticket's event has ended, and its sale too.
+/// Returns whether a ticket's event has ended, and its sale too, or the last day that it names.
 fn is_over<S: Write>(entry: &mut Entry<S>, ticket: &Ticket) -> Result<bool, StoreError> {
+    let now_ms = entry.now_ms();
+    if ticket.day_spans.last().and_then(|day| day.ends_ms).is_some_and(|ends_ms| ends_ms <= now_ms) {
+        return Ok(true);
+    }
     let stated_ms = match ticket.show {
         Some(show) => entry.show_required(show)?.extras.ends_ms,
         None => None,
@@ -130,12 +135,18 @@ fn shows_allow<S: Write>(entry: &mut Entry<S>, order: &Order, tickets: &[Ticket]
     for id in &categories {
         let category = entry.category_required(*id)?;
         let wanted = categories.iter().filter(|other| *other == id).count() as u32;
+        if category.has_other_days_since(order.created_ms) {
+            return Ok(false);
+        }
         if category.is_promised() || (category.stock.free < wanted && !at_work(Bug::ReinstateBeyondCapacity)) {
             return Ok(false);
         }
     }
-    for (show, quantity) in count_by_show(tickets.iter()) {
-        if settle(entry.check_buyer_counted_as(show, order.user, order.late_buyer(), quantity))?.is_err() {
+    for show in count_by_show(tickets.iter()).into_keys() {
+        let limited = limited_among(show, tickets.iter());
+        let fits = entry.check_days(show, categories.iter().map(|id| (*id, 1)), &[]);
+        let checked = fits.and_then(|()| entry.check_buyer_counted_as(show, order.user, order.late_buyer(), limited));
+        if settle(checked)?.is_err() {
             return Ok(false);
         }
     }

@@ -13,7 +13,7 @@ use crate::outcome::{Field, PriceRefusal, Refusal};
 use crate::validate::is_name;
 
 /// Completes a category whose names and amounts are checked. `old` is the category that it replaces. Without `priced`,
-/// the old tax rate and rules stay, so a command that knows no codes never reveals a price.
+/// the old tax rate, days and rules stay, so a command that knows no codes never reveals a price.
 pub(super) fn with_rules(
     mut new: Category,
     old: Option<&Category>,
@@ -30,6 +30,7 @@ pub(super) fn with_rules(
         (None, Some(old)) => (old.tax_rate, old.code_only),
         (None, None) => (TaxRate::ZERO, false),
     };
+    new.days = priced.map_or(old.and_then(|old| old.days), |priced| priced.days);
     check_tax_rate(new.tax_rate)?;
     for (at, (price, before)) in new.prices.iter_mut().zip(before).enumerate() {
         if let Some(before) = before {

@@ -14,6 +14,7 @@
 //! - Since version 8, a new address is a move too, and the organiser can declare a new place a correction.
 //! - Since version 8, the periods of prices follow a new start or zone, and categories follow a new tax rate.
 //! - Since version 9, it can replace the show's questions. A published show hides those that are left out.
+//! - Since version 11, it can set the capacity that standing categories share. `days.rs` has the rules.
 //! - `other_dates.rs` has what the other dates get.
 //!
 //! Stories: "a new name is a correction", "a new city is a move", "all coming dates change or none",
@@ -21,6 +22,7 @@
 
 use super::category_prices::check_tax_rate;
 use super::create_show::own_show;
+use super::days;
 use super::other_dates::{OtherDate, copied_details};
 use super::publish_show::check_unique;
 use super::put_category::{self, CategoryPut};
@@ -89,11 +91,19 @@ pub(crate) fn run<S: Write>(
         if tagged.questions.is_some() {
             date.extras.asks_name = other.extras.asks_name;
         }
-        let tagged =
-            ChangeFields { tax_rate, questions, is_correction: tagged.is_correction, ..ChangeFields::default() };
+        let capacity = tagged.capacity.map(|new| target.value(&show.capacity(), &new, &other.capacity()));
+        let capacity = capacity.filter(|capacity| *capacity != other.capacity());
+        let tagged = ChangeFields {
+            tax_rate,
+            questions,
+            capacity,
+            is_correction: tagged.is_correction,
+            ..ChangeFields::default()
+        };
         kept.extend(target.has_kept.then_some(other_id));
         let is_same = (&date.details, &date.extras) == (&other.details, &other.extras)
             && tax_rate.is_none()
+            && capacity.is_none()
             && tagged.questions.is_none();
         if is_same && date.production.is_none_or(|wanted| Some(wanted) == other.production()) {
             continue;
@@ -131,6 +141,7 @@ fn check<S: Write>(
     }
     check_show(details)?;
     check_extras(&date.extras, starts_ms)?;
+    days::check_show(entry, (id, show), &date, tagged.capacity.flatten())?;
     let has_other_name = is_published && normalised(&was.name) != normalised(&details.name);
     check_tax_rate(tagged.tax_rate.unwrap_or_default())?;
     let is_elsewhere = identity::is_move(show, details, &date.extras.address, entry.state.meta.version);
@@ -216,6 +227,7 @@ fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, mess
         (show.details, show.extras, show.stored_production) = (details, extras, production.or(show.stored_production));
         show.tagged.tax_rate = checked.tagged.tax_rate.or(show.tagged.tax_rate).filter(|rate| *rate != TaxRate::ZERO);
         show.tagged.questions = checked.questions;
+        show.tagged.capacity = checked.tagged.capacity.unwrap_or(show.tagged.capacity);
         if is_renamed && !show.past.names.contains(&name) {
             show.past.names.push(name.clone());
         }
@@ -224,6 +236,9 @@ fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, mess
             show.reschedule_reminder(now_ms);
         }
     })?;
+    if checked.tagged.capacity.is_some() {
+        entry.share_capacity(id)?;
+    }
     if is_renamed {
         entry.audit_show(caller, AuditAction::RenameShow, id)?;
     }

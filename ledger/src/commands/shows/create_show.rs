@@ -36,6 +36,7 @@ pub(crate) fn run<S: Write>(
     entry.check_may_sell(user)?;
     check_show(details)?;
     check_tax_rate(tagged.tax_rate.unwrap_or_default())?;
+    super::days::check_capacity(tagged.capacity)?;
     check_extras(extras, details.starts_ms)?;
     let questions = tagged.questions.clone().filter(|questions| !questions.is_empty());
     check_questions(questions.as_deref().unwrap_or_default())?;

@@ -7,7 +7,8 @@
 //! Stories: "a draft and a category are deleted", "a seat of a deleted category is not given out".
 
 use super::create_show::own_show;
-use crate::entities::{Category, Show};
+use super::put_category::check_unused;
+use crate::entities::Show;
 use crate::entry::emit::category_event;
 use crate::entry::shows::productions::on_date;
 use crate::entry::{Caller, Decided, Entry, Stop};
@@ -42,10 +43,7 @@ pub(crate) fn run<S: Write>(
 }
 
 fn check<S: Write>(entry: &mut Entry<S>, show: &Show, id: CategoryId) -> Result<(), Stop> {
-    let Category { stock, waiting, .. } = entry.category_required(id)?;
-    if stock.locked + stock.sold > 0 || waiting.iter().any(|parties| *parties > 0) {
-        return Err(Refusal::CategoryInUse { locked: stock.locked, sold: stock.sold }.into());
-    }
+    check_unused(entry.category_required(id)?)?;
     let max = CATEGORIES_PER_SHOW_MAX as u32;
     if show.past.categories_deleted >= max {
         return Err(Refusal::TooMany { what: Bound::Categories, max }.into());

@@ -35,6 +35,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: CategoryI
         return Err(Refusal::CategoryNotFound.into());
     }
     entry.check_on_sale(show, user)?;
+    entry.check_days_ahead(id)?;
     let before: Option<WaitingParty> = entry.state.row(Table::WaitingByUser, &keys::pair(user.0, id.0))?;
     if before.is_some_and(|party| party.quantity == quantity) {
         return unchanged();
@@ -43,7 +44,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: CategoryI
     if is_available {
         return Err(Refusal::StockAvailable.into());
     }
-    entry.check_buyer(show, user, quantity)?;
+    let limited = entry.limited_of(id, quantity)?;
+    entry.check_buyer(show, user, limited)?;
     let policy = &entry.state.meta.policy;
     let max = policy.tickets_per_order_max.min(policy.locks_per_user_max);
     if quantity > max && entry.has(Feature::ServableParties) {

@@ -5,6 +5,7 @@ pub(super) mod cancel_show;
 mod category_prices;
 pub(super) mod change_show;
 pub(super) mod create_show;
+mod days;
 pub(super) mod delete_category;
 pub(super) mod delete_show;
 pub(super) mod join_waiting_list;

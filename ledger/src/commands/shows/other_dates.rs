@@ -133,6 +133,7 @@ impl<'a> OtherDate<'a> {
             by_name_only: self.value(&was.by_name_only, &new.by_name_only, &own.by_name_only),
             tax_rate: self.value(&was.tax_rate, &new.tax_rate, &own.tax_rate),
             code_only: self.value(&was.code_only, &new.code_only, &own.code_only),
+            days: self.value(&was.days, &new.days, &own.days),
             ..own.clone()
         };
         let mut priced = PricedCategory::copy_of(&merged, self.own.currency);

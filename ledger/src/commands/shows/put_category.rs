@@ -1,5 +1,5 @@
 //! `PutCategory`, `PutPricedCategory` and `PutTaggedCategory`: create or change a category of a show. By its organiser.
-//! Since version 6 of the cluster. `category_prices.rs` has what version 7 adds.
+//! Since version 6 of the cluster. `category_prices.rs` has what version 7 adds, and `days.rs` version 11.
 //!
 //! - A ticket takes its category's price when it is locked, so a new price is one write and changes no live lock.
 //! - A category stays seated or standing. A capacity cannot be set below the locked and sold tickets.
@@ -9,6 +9,7 @@
 
 use super::category_prices::with_rules;
 use super::create_show::own_show;
+use super::days;
 use crate::command::{NewCategory, PricedCategory};
 use crate::entities::{Category, CategoryKind, CategoryPrice, PriceId, PriceRules, Stock, TaxRate};
 use crate::entry::{Caller, Decided, Entry, Stop};
@@ -66,13 +67,15 @@ pub(crate) fn check<S: Write>(
         if show.categories.len() >= CATEGORIES_PER_SHOW_MAX {
             return Err(Refusal::TooMany { what: Bound::Categories, max: CATEGORIES_PER_SHOW_MAX as u32 }.into());
         }
-        return Ok(CategoryPut::Create(with_rules(new, None, priced)?));
+        let new = with_rules(new, None, priced)?;
+        days::check_category(entry, &show, None, &new)?;
+        return Ok(CategoryPut::Create(new));
     };
     let old = entry.category_required(category)?;
     let new = with_rules(new, Some(old), priced)?;
     let is_same = (&old.name, old.price_minor, &old.prices, old.by_name_only, old.capacity())
         == (&new.name, new.price_minor, &new.prices, new.by_name_only, new.capacity())
-        && (old.tax_rate, old.code_only) == (new.tax_rate, new.code_only);
+        && (old.tax_rate, old.code_only, old.days) == (new.tax_rate, new.code_only, new.days);
     match namesake {
         _ if is_same => Ok(CategoryPut::Same { id: category, version: old.version }),
         Some(category) => Err(Refusal::CategoryExists { category }.into()),
@@ -81,7 +84,8 @@ pub(crate) fn check<S: Write>(
             if new.capacity() > old.capacity() {
                 entry.check_show_may_sell(&show)?;
             }
-            Ok(CategoryPut::Change(category, changed(&old, new)?))
+            days::check_category(entry, &show, Some(category), &new)?;
+            Ok(CategoryPut::Change(category, changed(&old, new, entry.now_ms())?))
         }
     }
 }
@@ -103,7 +107,10 @@ pub(crate) fn write<S: Write>(entry: &mut Entry<S>, put: CategoryPut) -> Decided
 }
 
 /// Returns a category with the new values, and the old version and counters.
-fn changed(old: &Category, new: Category) -> Result<Category, Stop> {
+fn changed(old: &Category, new: Category, now_ms: u64) -> Result<Category, Stop> {
+    if new.days != old.days {
+        check_unused(old)?;
+    }
     let (mut kind, mut stock) = (old.kind.clone(), old.stock);
     match (&mut kind, new.capacity()) {
         (CategoryKind::Seated { .. }, None) => {}
@@ -120,8 +127,17 @@ fn changed(old: &Category, new: Category) -> Result<Category, Stop> {
         stock,
         waiting: old.waiting,
         told_of_resale: old.told_of_resale.clone(),
+        days_changed_ms: if new.days == old.days { old.days_changed_ms } else { Some(now_ms) },
         ..new
     })
+}
+
+/// Checks that no ticket of a category is locked or sold, and that no party waits for one.
+pub(super) fn check_unused(Category { stock, waiting, .. }: &Category) -> Result<(), Refusal> {
+    if stock.locked + stock.sold > 0 || waiting.iter().any(|parties| *parties > 0) {
+        return Err(Refusal::CategoryInUse { locked: stock.locked, sold: stock.sold });
+    }
+    Ok(())
 }
 
 /// Returns the category as it would be created, without a tax rate and without rules.
@@ -167,5 +183,8 @@ fn checked(show: ShowId, currency: Currency, new: &NewCategory) -> Result<Catego
         code_only: false,
         prices_minted: 0,
         told_of_resale: Default::default(),
+        days: None,
+        days_changed_ms: None,
+        share: None,
     })
 }

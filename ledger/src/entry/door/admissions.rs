@@ -3,7 +3,9 @@
 use std::cmp::Ordering;
 
 use crate::command::Scanner;
-use crate::entities::{Admission, Door, Gate, Holding, LastScan, Permission, Principal, Show, Ticket, User};
+use crate::entities::{
+    Admission, Door, Gate, GateFields, Holding, LastScan, Permission, Principal, Show, Ticket, User,
+};
 use crate::entry::door::guest_lists::expected_at;
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::id::{GateId, ShowId, TicketId, UserId};
@@ -28,6 +30,8 @@ pub(crate) struct Checkpoint {
     account: Option<Caller>,
     pub gate: Option<GateId>,
     pub name: String,
+    /// Those of its gate. An account has none.
+    fields: GateFields,
 }
 
 impl Checkpoint {
@@ -93,6 +97,7 @@ impl<S: Write> Entry<'_, S> {
                     account: None,
                     gate: Some(*id),
                     name: gate.name,
+                    fields: gate.tagged,
                 });
             }
         };
@@ -107,6 +112,7 @@ impl<S: Write> Entry<'_, S> {
             account: seller.map(|_| *caller),
             gate: None,
             name: in_one_line(name, GATE_CHARS_MAX)?,
+            fields: GateFields::default(),
         })
     }
 
@@ -124,8 +130,8 @@ impl<S: Write> Entry<'_, S> {
         Ok(ticket)
     }
 
-    /// Admits the holder of a code, once on each [day](Show::day_at) of its show. Replies `Unchanged` to a retry of the
-    /// scan that has admitted them.
+    /// Admits the holder of a code, once on each [day](Show::day_at) of its show, and with an add-on only once.
+    /// Replies `Unchanged` to a retry of the scan that has admitted them.
     pub fn admit(&mut self, checkpoint: &Checkpoint, code: Code, scan: Option<u64>, admitted_ms: u64) -> Decided {
         let (id, key) = (code.ticket, code.ticket.as_bytes());
         let ticket = self.ticket_at(checkpoint, id)?;
@@ -136,7 +142,10 @@ impl<S: Write> Entry<'_, S> {
             Some(_) if admission.is_some() => return unchanged(),
             _ => self.check_code(code, &ticket)?,
         }
-        if let Some((earlier, show)) = admission.as_ref().zip(ticket.show) {
+        if !checkpoint.fields.takes(&ticket) {
+            return Err(Refusal::OtherGate { ticket: id }.into());
+        }
+        if let Some((earlier, show)) = admission.as_ref().zip(ticket.show).filter(|_| !ticket.is_add_on()) {
             let show = self.show_required(show)?;
             match show.day_at(admitted_ms).cmp(&show.day_at(earlier.admitted_ms)) {
                 // An offline scan of an earlier day has arrived late.
@@ -166,7 +175,7 @@ impl<S: Write> Entry<'_, S> {
         let last = LastScan { id: scan, gate: checkpoint.gate, order, issue, is_undone: false, undos };
         self.state.put(Table::LastScans, key, &last)?;
         if let Some((door, _)) = expected_at(&ticket) {
-            self.count_admission(door, id, 1)?;
+            self.count_admission(door, (id, &ticket), 1)?;
         }
         Ok(Reply::Done)
     }

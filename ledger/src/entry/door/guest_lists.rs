@@ -55,12 +55,12 @@ impl<S: Write> Entry<'_, S> {
         if let Some(key) = before {
             self.state.unmark(Table::GuestLists, &key.bytes())?;
             if is_admitted {
-                self.count_admission(key.door, id, -1)?;
+                self.count_admission(key.door, (id, ticket), -1)?;
             }
         }
         let Some(key) = after else { return Ok(()) };
         self.state.mark(Table::GuestLists, &key.bytes())?;
-        if is_admitted { self.count_admission(key.door, id, 1) } else { Ok(()) }
+        if is_admitted { self.count_admission(key.door, (id, ticket), 1) } else { Ok(()) }
     }
 
     /// Moves the tickets of a stored order in the guest lists, after the order was given to another user.
@@ -76,11 +76,19 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    /// Adds `step` to the admissions of a door, and to those of the door's gate that last scanned the ticket.
-    pub fn count_admission(&mut self, door: Door, ticket: TicketId, step: i32) -> Result<(), StoreError> {
+    /// Adds `step` to the admissions of a door, and to those of the door's gate that last scanned the ticket. Only the
+    /// gate counts an add-on.
+    pub fn count_admission(
+        &mut self,
+        door: Door,
+        (id, ticket): (TicketId, &Ticket),
+        step: i32,
+    ) -> Result<(), StoreError> {
         let add = |count: &mut u32| *count = count.checked_add_signed(step).expect("the admission was counted");
-        self.change_door(door, |counts| add(&mut counts.admitted))?;
-        let scan: Option<LastScan> = self.state.row(Table::LastScans, ticket.as_bytes())?;
+        if !ticket.is_add_on() {
+            self.change_door(door, |counts| add(&mut counts.admitted))?;
+        }
+        let scan: Option<LastScan> = self.state.row(Table::LastScans, id.as_bytes())?;
         let Some(id) = scan.and_then(|scan| scan.gate) else { return Ok(()) };
         let mut gate: Gate = self.state.row_required(Table::Gates, id.as_bytes())?;
         // An edit can move an admitted loose ticket into another show.

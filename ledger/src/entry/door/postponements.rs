@@ -71,7 +71,7 @@ impl<S: Write> Entry<'_, S> {
     /// The scan counts as undone, so that its late retry does not use the ticket for the new date.
     pub(super) fn clear_admission(&mut self, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
         if let Some((door, _)) = expected_at(ticket) {
-            self.count_admission(door, id, -1)?;
+            self.count_admission(door, (id, ticket), -1)?;
         }
         self.state.remove(Table::Admissions, id.as_bytes())?;
         let Some(last) = self.state.row::<LastScan>(Table::LastScans, id.as_bytes())? else { return Ok(()) };

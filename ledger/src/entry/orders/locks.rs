@@ -10,7 +10,7 @@ use crate::entry::shows::why_closed;
 use crate::entry::{Decided, Entry, Stop};
 use crate::event::EventType;
 use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
-use crate::outcome::{Field, Refusal, Reply};
+use crate::outcome::{Closed, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
@@ -75,12 +75,24 @@ impl<S: Write> Entry<'_, S> {
         if organiser == user { Err(Refusal::OwnShow.into()) } else { Ok(()) }
     }
 
-    /// Checks that an organised show allows the user `quantity` more tickets.
-    pub fn check_buyer(&mut self, id: ShowId, user: UserId, quantity: u32) -> Result<(), Stop> {
-        self.check_buyer_counted_as(id, user, user, quantity)
+    /// Checks that the days of a category are not over.
+    pub fn check_days_ahead(&mut self, id: CategoryId) -> Result<(), Stop> {
+        let now_ms = self.now_ms();
+        let category = self.cached.categories.required(self.state, *id.as_bytes())?;
+        let (show, days) = (category.show, category.days);
+        if self.show_required(show)?.is_after_days(days, now_ms) {
+            return Err(Refusal::NotOnSale { show, reason: Closed::Ended }.into());
+        }
+        Ok(())
     }
 
-    /// Like [`Entry::check_buyer`], for tickets that count against the limit of `counted`.
+    /// Checks that an organised show allows the user `quantity` more tickets. It is 0 for nothing but add-ons.
+    pub fn check_buyer(&mut self, id: ShowId, user: UserId, quantity: u32) -> Result<(), Stop> {
+        self.check_buyer_counted_as(id, user, user, quantity)?;
+        if quantity == 0 { self.check_ticket_held(id, user) } else { Ok(()) }
+    }
+
+    /// Like [`Entry::check_buyer`], for tickets that count against the limit of `counted`. Add-ons need no ticket.
     pub fn check_buyer_counted_as(
         &mut self,
         id: ShowId,
@@ -98,7 +110,7 @@ impl<S: Write> Entry<'_, S> {
         if at_work(Bug::LimitIgnoresLocks) {
             held = held.saturating_sub(account.locks_live);
         }
-        if held + quantity > max { Err(Refusal::BuyerLimit { max, held }.into()) } else { Ok(()) }
+        if quantity > 0 && held + quantity > max { Err(Refusal::BuyerLimit { max, held }.into()) } else { Ok(()) }
     }
 
     /// Checks the policy's limits for a new lock of `tickets`, and those of a guest.
@@ -120,7 +132,7 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Locks the best tickets for parties in different categories of a show: one for each price name. The caller has
-    /// checked the stock and the prices.
+    /// checked the stock and the prices of each.
     pub fn lock_parties(
         &mut self,
         user: UserId,
@@ -129,9 +141,11 @@ impl<S: Write> Entry<'_, S> {
         code: Option<&str>,
         ttl_ms: u64,
     ) -> Decided {
-        let quantity = parties.iter().map(|(_, prices)| prices.len() as u32).sum();
-        self.check_buyer(show, user, quantity)?;
-        self.check_limits(user, quantity)?;
+        let quantities = || parties.iter().map(|(category, prices)| (*category, prices.len() as u32));
+        self.check_days(show, quantities(), &[])?;
+        let limited = quantities().map(|(id, quantity)| self.limited_of(id, quantity)).sum::<Result<_, _>>()?;
+        self.check_buyer(show, user, limited)?;
+        self.check_limits(user, quantities().map(|(_, quantity)| quantity).sum())?;
         // Choosing standing tickets can create them, so a code is checked before that.
         let mut quotes = Vec::new();
         for (category, prices) in parties.iter().filter(|_| code.is_some()) {

@@ -1,5 +1,6 @@
 //! The rules that all ways to a lock share, and how locks end.
 
+pub(crate) mod add_ons;
 mod cooldown;
 pub(crate) mod discounts;
 pub(crate) mod leases;

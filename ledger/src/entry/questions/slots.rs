@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::entities::{Order, Question, QuestionScope, Show, Ticket};
+use crate::entities::{Category, Order, Question, QuestionScope, Show, Ticket};
 use crate::entry::Entry;
 use crate::id::{OrderId, TicketId, UserId};
-use crate::identity::normalised;
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::storage::store::{StoreError, Write};
 
@@ -27,10 +26,6 @@ pub struct Slot {
     pub closes_ms: Option<u64>,
 }
 
-fn concerns(question: &Question, category: &str) -> bool {
-    question.categories.is_empty() || question.categories.iter().any(|name| normalised(name) == normalised(category))
-}
-
 fn bit(line: Option<u32>) -> u128 {
     1 << line.unwrap_or(0)
 }
@@ -40,13 +35,13 @@ pub(crate) fn add_slots(
     slots: &mut Vec<Slot>,
     (id, order): (OrderId, &Order),
     (at, ticket): (usize, &Ticket),
-    (show, category): (&Show, &str),
+    (show, category): (&Show, &Category),
 ) {
     let ticket_id = order.lines[at].ticket;
     if order.is_sold() && (ticket.bought_by() != Some(id) || ticket.is_resold() || order.has_returned(ticket_id)) {
         return;
     }
-    for question in show.all_questions().iter().filter(|question| concerns(question, category)) {
+    for question in show.all_questions().iter().filter(|question| category.is_covered_by(&question.categories)) {
         let line = (question.scope == QuestionScope::Ticket).then_some(at as u32);
         if line.is_none() && slots.iter().any(|slot| slot.question.id == question.id) {
             continue;
@@ -87,7 +82,9 @@ impl<S: Write> Entry<'_, S> {
         for (at, ticket) in (0..).zip(tickets) {
             let Some((show, category)) = self.show_and_category(ticket)? else { continue };
             let questions = show.stored_questions().iter();
-            for question in questions.filter(|it| it.is_required && !it.is_hidden && concerns(it, &category)) {
+            for question in
+                questions.filter(|it| it.is_required && !it.is_hidden && category.is_covered_by(&it.categories))
+            {
                 let line = (question.scope == QuestionScope::Ticket).then_some(at);
                 *required.entry(question.id.clone()).or_default() |= bit(line);
             }
@@ -95,14 +92,14 @@ impl<S: Write> Entry<'_, S> {
         Ok(Some(required).filter(|required| !required.is_empty()))
     }
 
-    /// Returns a ticket's show and the name of its category, if the show has questions.
-    fn show_and_category(&mut self, ticket: &Ticket) -> Result<Option<(&Show, String)>, StoreError> {
+    /// Returns a ticket's show and category, if the show has questions.
+    fn show_and_category(&mut self, ticket: &Ticket) -> Result<Option<(&Show, Category)>, StoreError> {
         let Some((id, allocation)) = ticket.show.zip(ticket.allocation) else { return Ok(None) };
         let show = self.show_required(id)?;
         if show.tagged.questions.is_none() && !show.extras.asks_name {
             return Ok(None);
         }
-        let category = self.category_required(allocation.category)?.name.clone();
+        let category = self.category_required(allocation.category)?.clone();
         Ok(Some((self.show_required(id)?, category)))
     }
 }

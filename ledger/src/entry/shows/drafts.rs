@@ -13,6 +13,7 @@ fn named_by(command: &Command) -> Target {
         Command::PutRoom { show, .. }
         | Command::CloseRoom { show }
         | Command::CreateGate { show, .. }
+        | Command::CreateTaggedGate { show, .. }
         | Command::ImportOrders { show, .. }
         | Command::UndoImport { show, .. }
         | Command::RefundShowOrder { show, .. }

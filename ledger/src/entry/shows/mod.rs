@@ -9,6 +9,7 @@ pub(crate) mod open_shows;
 pub(crate) mod productions;
 pub(crate) mod runs;
 pub(crate) mod section_words;
+mod shared_capacity;
 pub(crate) mod show_jobs;
 mod show_reminders;
 pub(crate) mod stock;
@@ -178,6 +179,12 @@ impl<S: Write> Entry<'_, S> {
 
     /// Writes a new category, or a changed one whose version the caller has raised.
     pub fn put_category(&mut self, id: CategoryId, category: Category) -> Result<(), StoreError> {
+        let show = category.show;
+        self.write_category(id, category)?;
+        if self.show_required(show)?.capacity().is_some() { self.share_capacity(show) } else { Ok(()) }
+    }
+
+    fn write_category(&mut self, id: CategoryId, category: Category) -> Result<(), StoreError> {
         let currency = self.show_required(category.show)?.currency;
         let section = Some((category.show, category.name.as_str()));
         if category.version > 0 {
@@ -270,6 +277,7 @@ pub(crate) fn describe(ticket: &mut Ticket, show: &Show) {
     ticket.details.sale_ends_ms = show.details.sale_ends_ms;
     ticket.lasts_until_ms = Some(show.lasts_until_ms()).filter(|until_ms| *until_ms > show.details.starts_ms);
     ticket.timing.zone.clone_from(&show.details.zone);
+    ticket.day_spans = ticket.tagged.days.map_or(Vec::new(), |days| show.day_spans(days));
 }
 
 /// Returns the title of a category's tickets: `Winter Gala, Stalls (Reduced)`.

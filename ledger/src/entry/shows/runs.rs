@@ -89,7 +89,9 @@ impl<S: Write> Entry<'_, S> {
     /// payment usually finds its own tickets still free.
     pub fn tickets_to_lock(&mut self, id: CategoryId, quantity: u32) -> Result<Vec<(TicketId, Ticket)>, StoreError> {
         let category = self.category_required(id)?;
-        assert!(category.largest_order() >= quantity, "the caller has checked the stock");
+        // An exchange still has its old tickets, which may fill a shared capacity.
+        let largest = if category.share.is_some() { category.own_free() } else { category.largest_order() };
+        assert!(largest >= quantity, "the caller has checked the stock");
         let show = category.show;
         let stored = match category.kind {
             CategoryKind::Standing { capacity, minted } => {

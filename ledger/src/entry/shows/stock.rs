@@ -20,6 +20,8 @@ pub(crate) struct Footprint {
     pub in_stock: bool,
     pub price_id: Option<PriceId>,
     pub discount: Option<CodeId>,
+    /// An add-on does not count against its buyer's limit.
+    pub is_add_on: bool,
 }
 
 impl Footprint {
@@ -43,6 +45,7 @@ impl Footprint {
             in_stock,
             price_id: ticket.price_id,
             discount: ticket.tagged.discount,
+            is_add_on: ticket.is_add_on(),
         })
     }
 
@@ -77,6 +80,14 @@ impl Step {
 }
 
 impl<S: Write> Entry<'_, S> {
+    /// Gives a standing ticket the days of its category, when it is locked or sold. They stay while anybody has it.
+    pub fn mark_days(&mut self, ticket: &mut Ticket) -> Result<(), StoreError> {
+        if let Some(allocation) = ticket.allocation.filter(|_| ticket.is_standing()) {
+            ticket.tagged.days = self.cached.categories.required(self.state, *allocation.category.as_bytes())?.days;
+        }
+        Ok(())
+    }
+
     /// Moves a ticket in the counters and indexes of its show.
     pub fn follow(&mut self, before: Option<Footprint>, after: Option<Footprint>) -> Result<(), StoreError> {
         if before == after {
@@ -93,7 +104,9 @@ impl<S: Write> Entry<'_, S> {
                 Step::Enter => self.state.mark(table, &key)?,
                 Step::Leave => self.state.unmark(table, &key)?,
             }
-            if let Some(buyer) = footprint.allocation.and_then(|allocation| allocation.buyer) {
+            if let Some(buyer) =
+                footprint.allocation.and_then(|allocation| allocation.buyer).filter(|_| !footprint.is_add_on)
+            {
                 step.count(self.cached.buyers.change(
                     self.state,
                     keys::pair(footprint.key.show.0, buyer.0),
@@ -114,6 +127,8 @@ impl<S: Write> Entry<'_, S> {
                 None => self.count_in_open_show(&footprint.key, step)?,
             }
         }
+        let counted = [after, before].into_iter().flatten().find(|it| it.in_stock).and_then(|it| it.allocation);
+        counted.map_or(Ok(()), |allocation| self.follow_share(allocation.category))?;
         let Some(Footprint { key, allocation: Some(allocation), in_stock: true, .. }) = after else { return Ok(()) };
         if at_work(Bug::ReleaseCountsTwice) && key.class == StockClass::Free && allocation.seat.is_none() {
             let stock = &mut self.category_counters(allocation.category)?.stock;

@@ -3,6 +3,7 @@
 //! Freed stock goes to the oldest party that it fits, as an order. Its lock lasts hours while the show is far off,
 //! and at least `offer_ttl_ms`. The sweep serves a bounded number of parties in each entry, and nobody else can buy in
 //! the category while one fits. A party whose order would be rejected loses its place.
+//! Categories that share a capacity are served together, so the oldest party of all their lists goes first.
 //!
 //! The party gets the current prices, like any other. Below version 9, it gets one price for all its tickets.
 
@@ -45,7 +46,7 @@ impl<S: Write> Entry<'_, S> {
         self.state.insert(Table::WaitingByUser, &keys::pair(user.0, category.0), &party)?;
         self.state.insert(Table::WaitingLists, &keys::waiting(category, quantity, party.place), &user)?;
         self.category_counters(category)?.waiting[quantity as usize - 1] += 1;
-        Ok(())
+        self.follow_share(category)
     }
 
     /// Takes a user off a waiting list that they are on, and returns the size of their party.
@@ -55,6 +56,7 @@ impl<S: Write> Entry<'_, S> {
         self.state.remove(Table::WaitingByUser, &key)?;
         self.state.remove(Table::WaitingLists, &keys::waiting(category, quantity, place))?;
         self.category_counters(category)?.waiting[quantity as usize - 1] -= 1;
+        self.follow_share(category)?;
         Ok(quantity)
     }
 
@@ -103,10 +105,10 @@ impl<S: Write> Entry<'_, S> {
             }
             let id = self.state.ids_under(Table::WaitingDue, &[], 1)?.pop();
             let id = CategoryId(id.ok_or_else(|| corrupt(Table::WaitingDue, &[], "no category is due"))?);
-            if let Some(user) = self.oldest_fitting(id)? {
-                self.serve(user, id)?;
+            if let Some((user, category)) = self.next_party(id)? {
+                self.serve(user, category)?;
             }
-            if !self.category_required(id)?.is_promised() {
+            if !self.category_required(id)?.has_fitting_party() {
                 self.state.unmark(Table::WaitingDue, id.as_bytes())?;
                 self.meta().shows.waiting_due -= 1;
             }
@@ -118,7 +120,7 @@ impl<S: Write> Entry<'_, S> {
     /// Lists the categories that this entry has changed so that a waiting party fits.
     fn list_promised(&mut self) -> Result<(), StoreError> {
         self.index_runs()?;
-        for (key, _) in self.cached.categories.changed().filter(|(_, category)| category.is_promised()) {
+        for (key, _) in self.cached.categories.changed().filter(|(_, category)| category.has_fitting_party()) {
             if !self.state.set_mark(Table::WaitingDue, &key, true)? {
                 self.state.meta.shows.waiting_due += 1;
             }
@@ -126,7 +128,24 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    fn oldest_fitting(&mut self, id: CategoryId) -> Result<Option<UserId>, StoreError> {
+    /// Returns the oldest party that fits a category, or any that shares its show's capacity with it.
+    fn next_party(&mut self, id: CategoryId) -> Result<Option<(UserId, CategoryId)>, StoreError> {
+        let category = self.category_required(id)?;
+        let mut ids = vec![id];
+        if let Some(show) = category.share.map(|_| category.show) {
+            let sharing = self.standing_categories(show)?.into_iter().filter(|(_, it)| it.share.is_some());
+            ids = sharing.map(|(id, _)| id).collect();
+        }
+        let mut firsts = Vec::new();
+        for id in ids {
+            firsts.extend(self.oldest_fitting(id)?.map(|(place, quantity)| (place, quantity, id)));
+        }
+        let Some((place, quantity, id)) = firsts.into_iter().min() else { return Ok(None) };
+        Ok(Some((self.state.row_required(Table::WaitingLists, &keys::waiting(id, quantity, PlaceId(place)))?, id)))
+    }
+
+    /// Returns the place and the size of the oldest party that fits a category.
+    fn oldest_fitting(&mut self, id: CategoryId) -> Result<Option<(Id, u32)>, StoreError> {
         let category = self.category_required(id)?;
         let (largest, waiting) = (category.largest_party(), category.waiting);
         let mut firsts: Vec<(Id, u32)> = Vec::new();
@@ -137,8 +156,7 @@ impl<S: Write> Entry<'_, S> {
         if at_work(Bug::PassOverParty) {
             firsts.truncate(1);
         }
-        let Some((place, quantity)) = firsts.into_iter().min() else { return Ok(None) };
-        self.state.row_required(Table::WaitingLists, &keys::waiting(id, quantity, PlaceId(place))).map(Some)
+        Ok(firsts.into_iter().min())
     }
 
     /// Returns how long an offer that begins now lasts.
@@ -166,7 +184,8 @@ impl<S: Write> Entry<'_, S> {
         };
         let ttl_ms = self.offer_ms(show)?;
         let access = PriceAccess::Buyer { now_ms, code: None };
-        let checked = self.check_on_sale(show, user).and_then(|()| self.check_prices(id, &prices, access, None));
+        let checked = self.check_on_sale(show, user).and_then(|()| self.check_days_ahead(id));
+        let checked = checked.and_then(|()| self.check_prices(id, &prices, access, None));
         match settle(checked.and_then(|()| self.lock_parties(user, show, &[(id, prices)], None, ttl_ms)))? {
             Ok(Reply::Order { order, .. }) => self.state.mark(Table::WaitingListOrders, order.as_bytes()),
             _ => Ok(()),

@@ -5,7 +5,7 @@
 
 use crate::entities::{
     Allocation, CancelReason, Holding, LeftReason, Offer, OfferEnd, PlaceStatus, RefundReason, Resale, ResaleOf,
-    ResaleStatus, SegmentSeats, Ticket,
+    ResaleStatus, SegmentSeats, Ticket, TicketFields,
 };
 use crate::entry::emit::Emitted;
 use crate::entry::shows::open_shows::indexed_seat;
@@ -37,6 +37,7 @@ impl<S: Write> Entry<'_, S> {
             show: row.show,
             allocation: row.allocation.map(|allocation| Allocation { buyer: None, ..allocation }),
             resale_of: Some(ResaleOf { ticket, resale: id, has_seat: false }),
+            tagged: TicketFields { days: row.tagged.days, ..TicketFields::default() },
             ..Ticket::new(row.seller, row.title.clone(), price_minor, row.currency, self.now_ms())
         };
         self.update_ticket(ticket, &mut row, None, |row| row.open_offer(Offer::Resale(id)))?;

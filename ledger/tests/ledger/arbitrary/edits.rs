@@ -4,7 +4,7 @@ use holdfast_ledger::command::{
     BrandingEdit, CategoryEdit, Command, Dates, DetailsEdit, Edit, PriceEdit, ProfileEdit, RoomEdit, TicketEdit,
     TimingEdit, WebhookEdit,
 };
-use holdfast_ledger::entities::{Language, RoomMode, RoomSecrets, Sellers, TaxRate, TicketFields};
+use holdfast_ledger::entities::{Days, Language, RoomMode, RoomSecrets, Sellers, TaxRate, TicketFields};
 use holdfast_ledger::id::{CategoryId, Id, ShowId};
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -12,7 +12,13 @@ use proptest::prelude::*;
 use super::{SHOW_INDEX, decimal, details, id, maybe, name, number, secret, small, text, ticket, url, user, webhook};
 
 fn command(edit: Edit) -> Command {
-    Command::Edit { edit: Box::new(edit), tagged: Default::default() }
+    let command = edit.into_command();
+    assert!(matches!(command, Command::Edit { .. }), "{command:?}");
+    command
+}
+
+pub fn days() -> impl Strategy<Value = Days> {
+    vec(1..3u32, 0..3).prop_map(|numbers| Days::of(numbers).expect("valid days"))
 }
 
 /// Generates a field that an edit mostly omits, so that some edits are valid as a whole.
@@ -53,8 +59,8 @@ pub fn of_categories() -> BoxedStrategy<Command> {
     let category = prop_oneof![4 => (1..3u64).prop_map(|entry| Id::mint(0, SHOW_INDEX + entry, 0)), 1 => id()];
     let dates = prop::sample::select(vec![Dates::One, Dates::All, Dates::Overwritten]);
     let values = (field(name()), field(decimal()), field(maybe(small())), field(small().prop_map(TaxRate)));
-    let edit = (values, field(any::<bool>()), field(any::<bool>()), field(vec(price(), 0..3))).prop_map(
-        |((name, price, capacity, tax_rate), by_name_only, code_only, prices)| CategoryEdit {
+    let edit = (values, field(any::<bool>()), field(any::<bool>()), field(vec(price(), 0..3)), field(maybe(days())))
+        .prop_map(|((name, price, capacity, tax_rate), by_name_only, code_only, prices, days)| CategoryEdit {
             name,
             price,
             capacity,
@@ -62,8 +68,8 @@ pub fn of_categories() -> BoxedStrategy<Command> {
             tax_rate,
             code_only,
             prices,
-        },
-    );
+            days,
+        });
     (show(), category.prop_map(CategoryId), field(number()), dates, edit)
         .prop_map(|(show, category, version, dates, edit)| {
             command(Edit::Category { show, category, version, dates, edit })
@@ -75,7 +81,8 @@ fn of_tickets() -> BoxedStrategy<Edit> {
     let timing = (field(maybe(text())), field(any::<bool>()), field(text()))
         .prop_map(|(zone, sells_after_start, implied)| TimingEdit { zone, sells_after_start, implied });
     let details = field(details()).prop_map(|details| details.map(DetailsEdit::from).unwrap_or_default());
-    let tagged = field(maybe(Just(())).prop_map(|sent_by_seller| TicketFields { sent_by_seller, discount: None }));
+    let tagged =
+        field(maybe(Just(())).prop_map(|sent_by_seller| TicketFields { sent_by_seller, ..Default::default() }));
     (ticket(), field(number()), field(name()), field(decimal()), details, timing, tagged)
         .prop_map(|(ticket, version, title, price, details, timing, tagged)| {
             Edit::Ticket(TicketEdit { ticket, version, title, price, details, timing, tagged })

@@ -304,6 +304,10 @@ fn at_the_door() -> BoxedStrategy<Command> {
     let offline = (number(), code(), number()).prop_map(|(id, code, scanned_ms)| OfflineScan { id, code, scanned_ms });
     prop_oneof![
         (show(), name()).prop_map(|(show, name)| Command::CreateGate { show, name, secret: GateSecret([7; 16]) }),
+        (show(), name(), maybe(vec(id().prop_map(CategoryId), 0..3))).prop_map(|(show, name, categories)| {
+            let tagged = holdfast_ledger::entities::GateFields { categories };
+            Command::CreateTaggedGate { show, name, secret: GateSecret([7; 16]), tagged }
+        }),
         (show(), id()).prop_map(|(show, gate)| Command::RevokeGate { show, gate: GateId(gate) }),
         (scanner.clone(), code(), maybe(number())).prop_map(|(scanner, code, scan)| Command::AdmitIssue {
             scanner,
@@ -535,7 +539,7 @@ fn priced_category() -> BoxedStrategy<Box<PricedCategory>> {
     (new_category(), small(), any::<bool>(), vec(terms, 2..4), prop::bool::weighted(0.9))
         .prop_map(|(new, rate, code_only, mut terms, fits)| {
             terms.truncate(if fits { new.prices.len() } else { 3 });
-            Box::new(PricedCategory { new, tax_rate: TaxRate(rate), code_only, terms })
+            Box::new(PricedCategory { new, tax_rate: TaxRate(rate), code_only, terms, days: None })
         })
         .boxed()
 }
@@ -634,14 +638,15 @@ fn about_productions() -> BoxedStrategy<Command> {
         .boxed();
     let (rate, flag) = (|| maybe((0..120_000u32).prop_map(TaxRate)), || maybe(Just(())));
     let times = maybe(proptest::collection::btree_map(number(), number(), 0..3));
-    let fields = (rate(), flag(), times, flag(), maybe(checkout::questions()), flag()).prop_map(
-        |(tax_rate, is_correction, times_in_zone, overwrites, questions, sale_has_followed)| ChangeFields {
+    let fields = (rate(), flag(), times, flag(), maybe(checkout::questions()), flag(), maybe(maybe(small()))).prop_map(
+        |(tax_rate, is_correction, times_in_zone, overwrites, questions, sale_has_followed, capacity)| ChangeFields {
             tax_rate,
             is_correction,
             times_in_zone,
             overwrites,
             questions,
             sale_has_followed,
+            capacity,
         },
     );
     let price = (flag(), any::<[Option<bool>; 2]>()).prop_map(|(by_name_only, [follows_start, from_follows_start])| {
@@ -651,11 +656,11 @@ fn about_productions() -> BoxedStrategy<Command> {
     let stock = prop_oneof![tickets().prop_map(ExchangeStock::Seats), category().prop_map(ExchangeStock::Best)];
     let exchange = (tickets(), show(), stock).prop_map(|(tickets, to, stock)| Exchange { tickets, to, stock });
     prop_oneof![
-        (date(), currency(), rate())
-            .prop_map(|(date, currency, tax_rate)| Command::CreateTaggedDate {
+        (date(), currency(), rate(), maybe(small()))
+            .prop_map(|(date, currency, tax_rate, capacity)| Command::CreateTaggedDate {
                 date: Box::new(date),
                 currency,
-                tagged: ShowFields { tax_rate, questions: None }
+                tagged: ShowFields { tax_rate, questions: None, capacity }
             })
             .boxed(),
         (show(), change.clone(), any::<bool>(), fields)
@@ -667,14 +672,14 @@ fn about_productions() -> BoxedStrategy<Command> {
                 tagged
             })
             .boxed(),
-        (show(), maybe(category()), priced_category(), vec(price, 0..3), any::<bool>(), flag())
-            .prop_map(|(show, category, priced, prices, all_dates, overwrites)| Command::PutTaggedCategory {
+        (show(), maybe(category()), priced_category(), vec(price, 0..3), any::<bool>(), flag(), maybe(edits::days()))
+            .prop_map(|(show, category, priced, prices, all_dates, overwrites, days)| Command::PutTaggedCategory {
                 show,
                 category,
                 priced,
                 prices,
                 all_dates,
-                tagged: CategoryFields { overwrites }
+                tagged: CategoryFields { overwrites, days }
             })
             .boxed(),
         (show(), category(), vec(0..3u32, 0..3))
@@ -1060,7 +1065,8 @@ fn about_payouts() -> BoxedStrategy<Command> {
         (_, _, NewTicket),
         bool,
     )| {
-        let (timing, fields) = (Timing::default(), TicketFields { sent_by_seller: flag.then_some(()), discount: None });
+        let (timing, fields) =
+            (Timing::default(), TicketFields { sent_by_seller: flag.then_some(()), ..Default::default() });
         let tagged = Default::default();
         match kind {
             0 => Command::RecordPayout { seller, currency, amount_minor, reference: text, tagged },

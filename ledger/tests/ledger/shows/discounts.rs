@@ -1,56 +1,16 @@
 //! Discounts with as many codes as an organiser may have.
 
-use std::cell::Cell;
-
-use bytes::Bytes;
-use holdfast_ledger::command::{Actor, Batch, CodeChange, Command, DiscountFields, Submitted};
+use holdfast_ledger::command::{Actor, CodeChange, Command, DiscountFields};
 use holdfast_ledger::entities::{Discount, Reduction};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::{CODES_PER_DISCOUNT_MAX, CODES_PER_ORGANISER_MAX, DISCOUNTS_PER_ORGANISER_MAX};
 use holdfast_ledger::outcome::{Bound, DiscountRefusal, Refusal, Reply};
-use holdfast_ledger::query;
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::codec;
-use holdfast_ledger::storage::store::{MemoryStore, Order, Read, StoreError, Write};
+use holdfast_ledger::storage::store::Write;
 use holdfast_ledger::storage::tables::Table;
 
 use super::Shop;
-
-/// Counts the rows that are read. A read that finds nothing counts as one.
-struct CountingStore {
-    store: MemoryStore,
-    rows: Cell<usize>,
-}
-
-impl Read for CountingStore {
-    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
-        self.rows.set(self.rows.get() + 1);
-        self.store.get(table, key)
-    }
-
-    fn range(
-        &self,
-        table: Table,
-        from: &[u8],
-        to: Option<&[u8]>,
-        order: Order,
-        limit: usize,
-    ) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
-        let rows = self.store.range(table, from, to, order, limit)?;
-        self.rows.set(self.rows.get() + rows.len().max(1));
-        Ok(rows)
-    }
-}
-
-impl Write for CountingStore {
-    fn put(&mut self, table: Table, key: &[u8], row: Bytes) -> Result<(), StoreError> {
-        self.store.put(table, key, row)
-    }
-
-    fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
-        self.store.delete(table, key)
-    }
-}
 
 fn half_price(numbers: std::ops::Range<usize>) -> Command {
     let discount = Box::new(Discount {
@@ -66,17 +26,12 @@ fn half_price(numbers: std::ops::Range<usize>) -> Command {
     Command::CreateDiscount { discount, codes, tagged: Default::default() }
 }
 
-/// Returns the number of rows that an order with a code reads, on a copy of the ledger.
+/// Returns the number of rows that an order with a code reads.
 fn rows_of_order(shop: &Shop, buyer: &Actor) -> usize {
-    let mut state = State::open(CountingStore { store: shop.state.store().clone(), rows: Cell::new(0) }).unwrap();
     let command = Command::PlaceParties { parties: vec![shop.party(shop.standing, 2)], code: Some("code0".into()) };
-    let commands = vec![Submitted { actor: buyer.clone(), idempotency: None, command }];
-    state.store().rows.set(0);
-    let applied = state.apply(state.meta().index + 1, &Batch { time_ms: shop.now_ms, commands }).unwrap();
-    let rows = state.store().rows.get();
-    let Ok(Reply::Order { order, .. }) = applied.outcomes[0].settled else { panic!("{applied:?}") };
-    assert_eq!(query::order(&state, order).unwrap().expect("an order").total_minor(), 2_000);
-    rows
+    let (order, [read, _]) = shop.rows_of_lock(buyer, command);
+    assert_eq!(order.total_minor(), 2_000);
+    read
 }
 
 #[test]

@@ -9,6 +9,7 @@ mod email_search;
 mod hostile;
 mod order_search;
 mod rooms;
+mod rows;
 mod seat_maps;
 mod sections;
 mod sizes;

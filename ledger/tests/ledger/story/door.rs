@@ -2,7 +2,7 @@
 //!
 //! | line | command |
 //! |---|---|
-//! | `ann: gate s1 "North"`, `ann: revoke_gate s1 g1` | a new or revoked gate |
+//! | `ann: gate s1 "North" [c1 c2]`, `ann: revoke_gate s1 g1` | a new or revoked gate |
 //! | `nobody: scan t1 o1 at=g1 [issue=N] [id=N]` | a scan at a gate; an account has `show=s1` or nothing instead of `at` |
 //! | `nobody: undo t1 at=g1 [id=N]` | its undo |
 //! | `nobody: upload at=g1 "t1 o1 7 11:58:00" …` | offline scans, each with ticket, order, id and time |
@@ -11,8 +11,8 @@
 use std::fmt::Write as _;
 
 use holdfast_ledger::command::{Command, OfflineScan, Scanner};
-use holdfast_ledger::entities::{Door, GateSecret};
-use holdfast_ledger::id::{GateId, OrderId, ShowId, TicketId, UserId};
+use holdfast_ledger::entities::{Door, GateFields, GateSecret};
+use holdfast_ledger::id::{CategoryId, GateId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::Write;
 use holdfast_ledger::validity::Code;
@@ -27,7 +27,12 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
     let id = |arguments: &mut Arguments| subject(arguments, story);
     Ok(match name {
         "gate" => {
-            Command::CreateGate { show: ShowId(id(arguments)?), name: text(arguments)?, secret: GateSecret([7; 16]) }
+            let (show, name, secret) = (ShowId(id(arguments)?), text(arguments)?, GateSecret([7; 16]));
+            let named = std::iter::from_fn(|| arguments.next_pos()).map(|name| story.names.id(name).map(CategoryId));
+            match Some(named.collect::<Fallible<Vec<_>>>()?).filter(|categories| !categories.is_empty()) {
+                None => Command::CreateGate { show, name, secret },
+                categories => Command::CreateTaggedGate { show, name, secret, tagged: GateFields { categories } },
+            }
         }
         "revoke_gate" => Command::RevokeGate { show: ShowId(id(arguments)?), gate: GateId(id(arguments)?) },
         "scan" => {

@@ -2,7 +2,7 @@
 //!
 //! | line | edits |
 //! |---|---|
-//! | `ann: edit_category s1 c1 "Early price=10 limit=none" [name=…] [price=…] [capacity=N] [version=N] [dates=all\|overwritten]` | a category. A price also takes `code=`, `concession=` and `was=`. |
+//! | `ann: edit_category s1 c1 "Early price=10 limit=none" [name=…] [price=…] [capacity=N] [days=2+3\|none\|all] [version=N] [dates=all\|overwritten]` | a category. A price also takes `code=`, `concession=` and `was=`. |
 //! | `ann: edit_ticket t1 [title=…] [price=…] [venue=…] [seat=…] [zone=…] [version=N]`, `ann: edit_next_price t1` | a loose ticket |
 //! | `ann: edit_profile [name=…] [terms=…] [tax_note=…]` | a profile |
 //! | `edit_brand [name=…] [grey=128]` | the branding |
@@ -102,7 +102,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             shows_max: removable(arguments, "shows")?,
         },
     };
-    Ok(Command::Edit { edit: Box::new(edit), tagged: Default::default() })
+    Ok(edit.into_command())
 }
 
 fn category<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Edit> {
@@ -113,6 +113,7 @@ fn category<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<E
         name: value(arguments, "name")?,
         price: value(arguments, "price")?,
         capacity: removable(arguments, "capacity")?,
+        days: arguments.take_key("days").map(super::prices::days).transpose()?,
         prices: Some(prices).filter(|prices| !prices.is_empty()),
         ..CategoryEdit::default()
     };

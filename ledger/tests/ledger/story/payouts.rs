@@ -88,7 +88,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             Command::ListTaggedTicket {
                 new,
                 timing: timing(arguments)?.unwrap_or_default(),
-                tagged: TicketFields { sent_by_seller: Some(()), discount: None },
+                tagged: TicketFields { sent_by_seller: Some(()), ..Default::default() },
             }
         }
         "own_code" => {

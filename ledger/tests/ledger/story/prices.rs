@@ -2,7 +2,7 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [tax=N] [code_only=true] [all=true]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=` and `was=`; the tax is in thousandths of a percent. |
+//! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [days=2+3\|none] [tax=N] [code_only=true] [all=true]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=` and `was=`; the tax is in thousandths of a percent. |
 //! | `prices s1` | prints the categories, with times in hours |
 //! | `bob: parties s1 "c1 Early -" "c2 -" [code=…]` | one order: each category, and a price for each ticket; `-` names none |
 //! | `bob: coded_seat t1 named=Fans code=…` | a seat at a price with a code |
@@ -10,7 +10,7 @@
 use holdfast_ledger::command::{
     Command, Dates, NewCategory, Party, Preference, PriceTerms, PricedCategory, Seen, Wanted, WantedSeat,
 };
-use holdfast_ledger::entities::TaxRate;
+use holdfast_ledger::entities::{Days, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
 use holdfast_ledger::money::Decimal;
 use holdfast_ledger::query;
@@ -60,6 +60,16 @@ fn priced(arguments: &mut Arguments) -> Fallible<PricedCategory> {
         tax_rate: TaxRate(arguments.take_key("tax").unwrap_or("0").parse()?),
         code_only: arguments.take_key("code_only") == Some("true"),
         terms,
+        days: arguments.take_key("days").map(days).transpose()?.flatten(),
+    })
+}
+
+/// Reads `2+3`, `none` for an add-on, or `all`.
+pub fn days(text: &str) -> Fallible<Option<Days>> {
+    Ok(match text {
+        "all" => None,
+        "none" => Some(Days::NONE),
+        _ => Some(Days::of(text.split('+').map(str::parse).collect::<Result<Vec<_>, _>>()?).ok_or("no such day")?),
     })
 }
 

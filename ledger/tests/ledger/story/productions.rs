@@ -3,7 +3,7 @@
 //! | line | meaning |
 //! |---|---|
 //! | `ann: add_date s1 starts="21:00:00" [hours=N]` | a draft like `s1` in its production; `hours` is its length |
-//! | `ann: change_show s1 [all=true] [other=true] [correction=true] [overwrites=true] [address=…] [rate=N] [hours=N] …` | new details; `other`: buyers get something else |
+//! | `ann: change_show s1 [all=true] [other=true] [correction=true] [overwrites=true] [address=…] [rate=N] [capacity=N\|none] [hours=N] …` | new details; `other`: buyers get something else |
 //! | `ann: category_on_dates s1 "Stalls" price=20 [id=c1] …` | `category` for all coming dates |
 //! | `ann: move_seats s1 c2 "0" "1"` | moves these segments |
 //! | `ann: delete_show s1`, `ann: delete_category s1 c1 [all=true]` | deletions |
@@ -41,6 +41,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 questions: None,
                 overwrites: flag(arguments, "overwrites").then_some(()),
                 sale_has_followed: None,
+                capacity: arguments.take_key("capacity").map(|number| number.parse().ok()),
             }) {
                 tagged if tagged == ChangeFields::default() => {
                     Command::ChangeShow { show, version: None, change, all_dates }

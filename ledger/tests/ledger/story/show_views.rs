@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `shows ["words"]`, `dates "Gala"`, `shows_of ann` | the listed shows, those of one name, those of a seller |
 //! | `stock s1`, `offers s1`, `map s1` | its numbers, its free tickets by price, its seats with `.` for a taken one |
+//! | `free s1` | the free tickets of each category |
 //! | `summary ann 3`, `from_waiting_list o1` | the summary of sales of a user's version; who placed an order |
 //! | `precheck bob ticket=t1 [key=…]`, `precheck bob s1 2` | the refusal that an order gets without a log entry |
 //! | `duplicates`, `sales ann`, `held bob` | seats with several tickets, a seller's statement, a buyer's tickets |
@@ -52,6 +53,14 @@ impl<S: Write> Story<S> {
                 refusal.map_or("needs the log", |refusal| refusal.code()).into()
             }
             "stock" => self.stock(ShowId(subject(arguments, self)?))?,
+            "free" => {
+                let show = query::show(state, ShowId(subject(arguments, self)?))?.ok_or("no such show")?;
+                let categories = query::categories(state, &show)?;
+                joined(
+                    categories.iter().map(|(_, category)| format!("{} {}", category.name, category.stock.free)),
+                    ", ",
+                )
+            }
             "offers" => {
                 let show = ShowId(subject(arguments, self)?);
                 let free = query::tickets_of_show(state, show, StockClass::Free, now_ms, None, 100)?;

@@ -71,6 +71,7 @@ impl History {
         self.check_takings(world)?;
         self.check_imports(world, tally)?;
         self.receipts.check(world, tally)?;
+        super::days::check(world, tally)?;
         self.version = world.state.meta().version;
         check_capacities(world)
     }
@@ -79,6 +80,7 @@ impl History {
     /// new lock is within the show's limit.
     fn check_orders(&mut self, world: &World, tally: &mut Tally) -> Checked {
         let mut locking = BTreeSet::new();
+        let mut new = Vec::new();
         for (key, order) in world.rows::<Order>(Table::Orders) {
             let id = OrderId(key.last());
             let (mut buyer, before) = self.orders.remove(&id).map_or((order.user, None), |(by, it)| (by, Some(it)));
@@ -87,6 +89,7 @@ impl History {
             }
             if has_tickets(&order) && !before.as_ref().is_some_and(has_tickets) && is_buyers_own(&order) {
                 locking.extend(order.shows.iter().map(|show| (buyer, *show)));
+                new.push(id);
             }
             if let Some(before) = before {
                 ensure!(order.total_minor() == before.total_minor(), "an order has lost its locked prices: {order:?}");
@@ -109,9 +112,16 @@ impl History {
         for (buyer, show) in locking {
             let own = self.orders.values().filter(|(by, it)| *by == buyer && has_tickets(it) && is_buyers_own(it));
             let tickets = own.flat_map(|(_, order)| order.kept_lines()).map(|line| world.ticket_of(line.ticket));
-            let held = tickets.filter(|ticket| ticket.show == Some(show) && !ticket.is_resold()).count() as u32;
+            let held = tickets
+                .filter(|ticket| ticket.show == Some(show) && !ticket.is_resold() && !ticket.is_add_on())
+                .count() as u32;
             let limit = self.limits[&show].max(earlier.get(&show).copied().unwrap_or(0));
-            ensure!(held <= limit, "a buyer exceeds the limit: {buyer} has {held} tickets of {show}, not {limit}");
+            let has_ticket = |order: &Order| order.lines.iter().any(|it| !world.ticket_of(it.ticket).is_add_on());
+            let is_limited = new.iter().any(|id| self.orders[id].0 == buyer && has_ticket(&self.orders[id].1));
+            ensure!(
+                held <= limit || !is_limited,
+                "a buyer exceeds the limit: {buyer} has {held} tickets of {show}, not {limit}"
+            );
         }
         Ok(())
     }

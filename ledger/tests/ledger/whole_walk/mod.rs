@@ -5,6 +5,7 @@
 //! everybody is erased. A failure is shrunk to a few commands, which are printed with the names that a story would use.
 
 mod checks;
+mod days;
 mod ending;
 mod erasure;
 mod failure;
@@ -51,6 +52,7 @@ const EXPECTED: &[&str] = &[
     "seat_taken",
     "ticket_admitted",
     "ticket_changed",
+    "ticket_required",
     "ticket_resold",
     "ticket_transferred",
     "transfer_used",
@@ -61,6 +63,7 @@ const EXPECTED: &[&str] = &[
     "a discounted order is refunded",
     "a discounted order is sold late",
     "a hold is replaced",
+    "a party waits for a shared capacity",
     "a sold order gets a lost payment",
     "a corrected customer is erased",
     "an expired hold is released",

@@ -13,6 +13,7 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 
+use super::places::Places;
 use super::remarks::{Remark, Remarks};
 use crate::app::{App, Ledger};
 use crate::versions;
@@ -71,13 +72,13 @@ type NamedSeat = (Holding, Option<CategoryId>);
 /// The places of a date, and how many of each category are free.
 struct Stock {
     house: House,
-    free: HashMap<CategoryId, usize>,
+    free: Places,
 }
 
 impl Stock {
     async fn read(app: &App, id: ShowId, show: &Show) -> Result<Stock, ApiError> {
         let categories = app.read(Consistency::Stale, |state| query::categories(state, show)).await?.value;
-        let free = categories.iter().map(|(id, category)| (*id, category.stock.free as usize)).collect();
+        let free = Places::new(show, &categories);
         let described = categories.into_iter().map(|(id, category)| HouseCategory {
             id,
             is_standing: category.capacity().is_some(),
@@ -186,7 +187,7 @@ pub async fn compare(
         let read = |state: &Ledger| some.iter().map(|id| query::ticket(state, *id)).collect::<Result<Vec<_>, _>>();
         let ending = app.read(Consistency::Stale, read).await?.value.into_iter().flatten();
         for allocation in ending.filter(|ticket| !ticket.is_kept_back()).filter_map(|ticket| ticket.allocation) {
-            *stock.free.entry(allocation.category).or_default() += 1;
+            stock.free.release(allocation.category);
         }
     }
     give_places(&mut changes, new, stock, assigns_seats);
@@ -295,7 +296,7 @@ fn give_places(changes: &mut Changes, mut new: Vec<Compared>, mut stock: Stock, 
             _ => {}
         }
     }
-    changes.free_after = stock.free.values().sum();
+    changes.free_after = stock.free.free();
 }
 
 fn take_seat(
@@ -317,8 +318,8 @@ fn take_seat(
             Err(ticket.wrong("seat_taken", format!("“{name}” is held by a buyer at the moment")))
         }
         seat => {
-            if let Some(free) = seat.and_then(|(_, category)| stock.free.get_mut(&category?)) {
-                *free = free.saturating_sub(1);
+            if let Some((_, Some(category))) = seat {
+                stock.free.take(category);
             }
             Ok((name, false))
         }
@@ -338,8 +339,8 @@ fn take_of_category(
         );
         return Err(ticket.wrong("no_seat", message));
     }
-    let free = stock.free.entry(id).or_default();
-    let full = || ticket.wrong("category_full", format!("“{name}” has no free place left for this line"));
-    *free = free.checked_sub(1).ok_or_else(full)?;
+    if !stock.free.take(id) {
+        return Err(ticket.wrong("category_full", format!("“{name}” has no free place left for this line")));
+    }
     Ok((name.to_string(), is_seated))
 }

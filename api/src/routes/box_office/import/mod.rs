@@ -8,6 +8,7 @@ mod body;
 mod compare;
 mod dates;
 pub mod earlier;
+mod places;
 mod proof;
 mod remarks;
 mod undo;

@@ -15,6 +15,7 @@ use holdfast_raft::node::Consistency;
 
 use super::batches::{BATCH_TICKETS, Batch};
 use super::dates;
+use super::places::Places;
 use crate::app::{App, Ledger};
 use crate::model::imports::{ImportProgress, ImportSums, ImportedDate, KeptReason, KeptTicket};
 use crate::wire::error::ApiError;
@@ -41,7 +42,8 @@ struct Void {
     /// The order's number in the file, which several orders share if its tickets have different names.
     number: Option<String>,
     price_minor: u64,
-    goes_on_sale: bool,
+    /// The category in which its place goes on sale.
+    on_sale_in: Option<CategoryId>,
     has_email: bool,
 }
 
@@ -57,16 +59,10 @@ fn read(state: &Ledger, show: ShowId, found: FileTicket) -> Result<Option<Found>
         Some(TicketUse::Refunded) => KeptReason::Refunded,
         None => {
             let price_minor = order.first_line_of(code.ticket).map_or(0, |at| order.lines[at].price_minor);
-            let (number, goes_on_sale) = (order.tagged.external_id, !ticket.is_kept_back());
+            let number = order.tagged.external_id;
+            let on_sale_in = ticket.allocation.filter(|_| !ticket.is_kept_back()).map(|it| it.category);
             let has_email = query::personal(state, order.user)?.is_some_and(|buyer| !buyer.email.is_empty());
-            return Ok(Some(Found::Void(Void {
-                key,
-                order: code.order,
-                number,
-                price_minor,
-                goes_on_sale,
-                has_email,
-            })));
+            return Ok(Some(Found::Void(Void { key, order: code.order, number, price_minor, on_sale_in, has_email })));
         }
     };
     let buyer = query::imported_buyer(state, code.order)?;
@@ -140,12 +136,13 @@ pub async fn plan(
 }
 
 fn sums(show: &Show, categories: &[(CategoryId, Category)], voids: &[Void]) -> ImportSums {
-    let free: usize = categories.iter().map(|(_, category)| category.stock.free as usize).sum();
+    let mut places = Places::new(show, categories);
+    voids.iter().filter_map(|void| void.on_sale_in).for_each(|category| places.release(category));
     let orders: HashSet<_> = voids.iter().map(|void| void.number.as_deref().ok_or(void.order)).collect();
     ImportSums {
         tickets: voids.len(),
         orders: orders.len(),
         paid: Price::new(voids.iter().map(|void| void.price_minor).sum(), show.currency),
-        free_after: free + voids.iter().filter(|void| void.goes_on_sale).count(),
+        free_after: places.free(),
     }
 }

@@ -82,7 +82,7 @@ fn create(w: &World) -> Sent {
     let new =
         NewTicket { title: "Seat".into(), price: price(w), currency: w.currency, external_id, details: details(w) };
     let timing = Timing { zone: w.maybe("Europe/Berlin".into()), sells_after_start: false };
-    let tagged = TicketFields { sent_by_seller: Some(()), discount: None };
+    let tagged = TicketFields { sent_by_seller: Some(()), ..Default::default() };
     let commands = [
         CreateTicket(new.clone()),
         CreateTickets(vec![new.clone()]),
@@ -124,7 +124,7 @@ fn revise(w: &World) -> Sent {
             details: details.map(Box::new),
             timing: None,
             version,
-            tagged: TicketFields { sent_by_seller: w.maybe(()), discount: None },
+            tagged: TicketFields { sent_by_seller: w.maybe(()), ..Default::default() },
         },
         Edit { edit: Box::new(command::Edit::Ticket(edit)), tagged: none() },
     ];

@@ -4,6 +4,7 @@ mod accounts;
 mod box_office;
 mod cluster;
 mod discounts;
+mod festivals;
 mod holders;
 mod loose_tickets;
 mod organisers;
@@ -47,6 +48,7 @@ pub static TOPICS: &[Topic] = &[
     reports::RESTORES,
     payouts::PAYOUTS,
     cluster::CLUSTER,
+    festivals::FESTIVALS,
 ];
 
 /// Returns tagged fields of which none is set.

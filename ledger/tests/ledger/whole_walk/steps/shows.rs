@@ -51,6 +51,7 @@ pub const PRICES_AND_SEATS: Topic = Topic {
             let (staff, show, row) = w.own_show(|_| true)?;
             let (id, category) = w.category(&row, |_| true)?;
             let priced = priced(w, &category.name, category.capacity().is_some());
+            let priced = PricedCategory { days: category.days, ..priced };
             let dates = w.any([Dates::One, Dates::One, Dates::All, Dates::Overwritten]);
             Some((staff, priced.command(show, Some(id), dates, w.state.meta().version)))
         }),
@@ -107,7 +108,7 @@ pub fn create(w: &World) -> Sent {
     let production = first.and_then(|first| first.production());
     let date = Box::new(DateDetails { details: details.clone(), extras, production });
     let currency = w.currency;
-    let tagged = ShowFields { tax_rate: Some(tax_rate(w)), questions: None };
+    let tagged = ShowFields { tax_rate: Some(tax_rate(w)), ..none() };
     let tagged = CreateTaggedDate { date: date.clone(), currency, tagged };
     w.one_of(organiser, [CreateShow { details: Box::new(details), currency }, CreateDate { date, currency }, tagged])
 }
@@ -136,6 +137,10 @@ fn priced(w: &World, name: &str, is_standing: bool) -> PricedCategory {
         priced.terms[0].rules.tagged = PriceFields { by_name_only: w.maybe(()), ..none() };
     }
     priced
+}
+
+pub fn standing(w: &World, name: &str) -> PricedCategory {
+    priced(w, name, true)
 }
 
 pub fn add_category(w: &World) -> Sent {
@@ -173,7 +178,8 @@ fn change(w: &World) -> Sent {
     match w.below(12) {
         0..=3 => {
             details.starts_ms = w.any([details.starts_ms + HOUR_MS, details.starts_ms + DAY_MS, w.now_ms() + HOUR_MS]);
-            extras.ends_ms = extras.ends_ms.map(|_| details.starts_ms + HOUR_MS);
+            let length_ms = if row.day_count() > 1 { w.any([30, 50, 50]) * HOUR_MS } else { HOUR_MS };
+            extras.ends_ms = extras.ends_ms.map(|_| details.starts_ms + length_ms);
         }
         4 => (details.venue, tagged.is_correction) = (w.any(["Hall", "Barn"]).into(), w.maybe(())),
         5 => (details.name, change.is_other_event) = (w.any(["Gala", "Ball"]).into(), w.one_in(2)),

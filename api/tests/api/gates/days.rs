@@ -1,0 +1,83 @@
+//! A festival: its shared capacity, its day tickets and its add-ons, from the sale to the door.
+
+use holdfast_testkit::client::Client;
+use serde_json::{Value, json};
+
+use super::{Gate, festival, one_of_each};
+use crate::shows::{each, rejected};
+
+#[tokio::test(start_paused = true)]
+async fn categories_show_their_days_and_what_the_capacity_leaves() {
+    let ((mut show, [pass, _, second, workshop]), buyer) = (festival(&Client::new().await).await, Client::new().await);
+    rejected(&show.order(&buyer, json!({"categoryId": workshop, "quantity": 1})).await, 409, "ticket_required", None);
+    let tickets = Value::from(one_of_each(&show, &buyer, &[&pass, &second, &workshop]).await);
+    assert_eq!(json!(each(&tickets, "days")), json!([null, [2], []]));
+
+    let read = show.send("GET", "", Value::Null).await.is(200).body;
+    assert_eq!((&read["capacity"], json!(each(&read["dayTimes"], "number"))), (&json!(3), json!([1, 2, 3])));
+    assert_eq!(tickets[1]["dayTimes"], json!([read["dayTimes"][1]]));
+    assert_eq!(json!(each(&read["categories"], "free")), json!([1, 2, 1, 9]));
+    assert_eq!(show.stock().await, [3, 0, 2]);
+
+    let path = format!("/categories/{second}");
+    assert_eq!(show.send("PUT", &path, read["categories"][2].clone()).await.is(200).body["days"], json!([2]));
+    assert_eq!(show.send("PUT", &path, json!({"name": "Day 2"})).await.is(200).body["days"], json!([2]));
+    rejected(&show.send("PUT", &path, json!({"days": null})).await, 409, "category_in_use", None);
+    for days in [json!([0]), json!([4]), json!([33]), json!(["x"]), json!(2)] {
+        rejected(&show.send("PUT", &path, json!({ "days": days })).await, 400, "invalid", Some("days"));
+    }
+    rejected(&show.send("PATCH", "", json!({"capacity": 1})).await, 409, "capacity_too_low", Some("capacity"));
+    rejected(&show.send("PATCH", "", json!({"endsAt": null})).await, 400, "invalid", Some("endsAt"));
+    let unshared = show.send("PATCH", "", json!({"capacity": null})).await.is(200).body;
+    assert_eq!(json!(each(&unshared["categories"], "free")), json!([9, 10, 9, 9]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_import_names_the_line_for_which_a_day_is_full() {
+    let (mut show, _) = festival(&Client::new().await).await;
+    let list = "barcode,category\n0010001,Pass\n0010002,Second\n0010003,Second\n0010004,First\n";
+    let full = show.send("POST", "/issue/file", json!({"text": format!("{list}0010005,Pass\n")})).await.is(400);
+    assert!(
+        full.code() == "category_full" && full.body["errors"][0]["message"].to_string().contains("line 6"),
+        "{full:?}"
+    );
+    show.send("POST", "/issue/file", json!({ "text": list })).await.is(200);
+    assert_eq!(show.stock().await, [1, 0, 4]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_ticket_for_another_day_needs_a_second_step() {
+    let (mut show, [pass, first, second, _]) = festival(&Client::new().await).await;
+    let tickets = one_of_each(&show, &Client::new().await, &[&pass, &first, &second]).await;
+    let gate = Gate::of(&show.organiser, &show.id, "Main").await;
+    for (ticket, verdict) in tickets.iter().zip(["in", "in", "other_day"]) {
+        assert_eq!(gate.verdict(ticket, "1").await, verdict);
+    }
+    assert_eq!(json!(each(&gate.get("door-list").await.is(200).body, "days")), json!([null, [1], [2]]));
+    assert_eq!(each(&gate.get("door").await.is(200).body["dayTimes"], "number"), [1, 2, 3]);
+
+    let path = format!("/api/tickets/{}/admit", tickets[2]["ticketId"].as_str().unwrap());
+    let order = &tickets[2]["orderId"];
+    rejected(&show.organiser.post(&path, json!({ "orderId": order })).await, 409, "other_day", None);
+    show.organiser.post(&path, json!({"orderId": order, "anyDay": true})).await.is(201);
+    assert_eq!(gate.verdict(&tickets[2], "2").await, "admitted");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_add_on_is_listed_and_admitted_only_at_its_gate() {
+    let (mut show, [pass, _, _, workshop]) = festival(&Client::new().await).await;
+    let tickets = one_of_each(&show, &Client::new().await, &[&pass, &workshop]).await;
+    let main = Gate::of(&show.organiser, &show.id, "Main").await;
+    let tent = Gate::new(&show.organiser, &show.id, json!({"name": "Tent", "categoryIds": [workshop]})).await;
+    for (gate, own, other) in [(&main, &tickets[0], &tickets[1]), (&tent, &tickets[1], &tickets[0])] {
+        assert_eq!(each(&gate.get("door-list").await.is(200).body, "ticketId"), [&own["ticketId"]]);
+        assert_eq!([gate.verdict(other, "1").await, gate.verdict(own, "2").await], ["other_gate", "in"]);
+        assert_eq!(gate.count().await, [1, 1]);
+    }
+    let gates = show.send("GET", "/gates", Value::Null).await.is(200).body;
+    assert_eq!(json!(each(&gates, "categoryIds")), json!([null, [workshop]]));
+    for ids in [json!([]), json!([show.id]), json!(["x"]), json!(pass)] {
+        let body = json!({"name": "Wrong", "categoryIds": ids});
+        rejected(&show.send("POST", "/gates", body).await, 400, "invalid", Some("categoryIds"));
+    }
+}

@@ -1,0 +1,69 @@
+//! The times of a show's days, and the categories and tickets that name some. Since version 11 of the cluster.
+
+use super::category::Category;
+use super::days::{DaySpan, Days};
+use super::production::DAY_MS;
+use super::show::Show;
+use super::ticket::Ticket;
+use crate::folding::normalised;
+
+impl Show {
+    /// Returns the number of the day to which a scan at `at_ms` belongs. The day of the start is 1.
+    pub fn day_number(&self, at_ms: u64) -> u32 {
+        u32::try_from(self.day_at(at_ms) - self.day_at(self.details.starts_ms) + 1).unwrap_or(u32::MAX)
+    }
+
+    pub fn day_count(&self) -> u32 {
+        self.day_number(u64::MAX)
+    }
+
+    /// Returns the times of those of these days that the show has.
+    pub fn day_spans(&self, days: Days) -> Vec<DaySpan> {
+        let (starts_ms, ends_ms, count) = (self.details.starts_ms, self.extras.ends_ms, self.day_count());
+        let first_break_ms = self.day_at(starts_ms) * DAY_MS + self.extras.day_break_ms % DAY_MS;
+        let span = |number: u32| {
+            if count == 1 {
+                return DaySpan { number, date_ms: starts_ms, starts_ms, ends_ms };
+            }
+            let until_ms = first_break_ms + u64::from(number - 1) * DAY_MS;
+            let date_ms = until_ms.saturating_sub(DAY_MS);
+            DaySpan { number, date_ms, starts_ms: date_ms.max(starts_ms), ends_ms: ends_ms.min(Some(until_ms)) }
+        };
+        days.numbers().take_while(|number| *number <= count).map(span).collect()
+    }
+
+    /// Returns whether a ticket for `days` is for the day of `at_ms`. An add-on is for every day.
+    pub fn is_among_days(&self, days: Option<Days>, at_ms: u64) -> bool {
+        days.is_none_or(|days| days == Days::NONE || days.contains(self.day_number(at_ms)))
+    }
+
+    /// Returns whether the last of a ticket's named `days` has ended, while the show goes on.
+    pub fn is_after_days(&self, days: Option<Days>, now_ms: u64) -> bool {
+        days.is_some_and(|days| days != Days::NONE && days.last() < self.day_number(now_ms))
+    }
+}
+
+impl Category {
+    pub fn is_add_on(&self) -> bool {
+        self.days == Some(Days::NONE)
+    }
+
+    /// Returns whether a list of names covers the category. An empty one covers all but add-ons.
+    pub fn is_covered_by(&self, names: &[String]) -> bool {
+        match names {
+            [] => !self.is_add_on(),
+            _ => names.iter().any(|name| normalised(name) == normalised(&self.name)),
+        }
+    }
+
+    /// Returns whether the category has got other days since `then_ms`.
+    pub(crate) fn has_other_days_since(&self, then_ms: u64) -> bool {
+        self.days_changed_ms.is_some_and(|changed_ms| changed_ms >= then_ms)
+    }
+}
+
+impl Ticket {
+    pub fn is_add_on(&self) -> bool {
+        self.tagged.days == Some(Days::NONE)
+    }
+}
