@@ -160,3 +160,13 @@ export function sayPrice(event) {
   // Without an answer the form asks after it is sent.
   typing = setTimeout(() => ask().catch(() => {}), TYPED_MS);
 }
+
+/**
+ * Ticks an order's add-ons with its last ticket, because they are of no use without one. They can be unticked again.
+ * @param {Event} event
+ */
+export function tickAddOns({ target }) {
+  if (!(target instanceof HTMLInputElement) || !target.matches("[name=ticket]:not([data-add-on])")) return;
+  if (target.form?.querySelector("[name=ticket]:not([data-add-on], :checked)")) return;
+  for (const addOn of target.form?.querySelectorAll("input[data-add-on]") ?? []) Object.assign(addOn, { checked: true });
+}

@@ -24,8 +24,19 @@ const template = (id) => /** @type {HTMLTemplateElement} */ (document.getElement
 const atVenue = (time, parts) => new Date(time).toLocaleString(document.documentElement.lang, { ...parts, timeZone: door()?.timeZone });
 /** @param {string | number} time */
 export const clock = (time) => atVenue(time, { hour: "numeric", minute: "2-digit" });
+/** @type {Intl.DateTimeFormatOptions} */
+const DAY = { weekday: "short", day: "numeric", month: "short" };
 /** @param {string} time */
-const day = (time) => atVenue(time, { weekday: "short", day: "numeric", month: "short" });
+const day = (time) => atVenue(time, DAY);
+
+/**
+ * Names the days on which a ticket admits; empty unless it names some.
+ * @param {Ticket} [ticket]
+ */
+function namedDays(ticket) {
+  const days = (door()?.dayTimes ?? []).filter(({ number }) => ticket?.days?.includes(number));
+  return days.map(({ date }) => new Date(date).toLocaleString(document.documentElement.lang, { ...DAY, timeZone: "UTC" })).join(" · ");
+}
 
 /**
  * Returns a ticket's seat, or else its category or its title.
@@ -64,7 +75,8 @@ export function screenOf({ admitted, reason, ticket, eventName, startsAt }) {
   const words = /** @type {HTMLElement | null} */ (template("gate-words").querySelector(`[data-reason="${reason}"]`));
   let [heading, explanation] = [words?.dataset.heading ?? t("not-valid"), words?.textContent ?? ""];
   if (reason === "admitted" && ticket?.admittedAt) heading = t("door-already-in-at-entry", { entry: [clock(ticket.admittedAt), ticket.gate].filter(Boolean).join(", ") });
-  if (reason === "other_day" && startsAt) heading = t("door-for-another-day-day", { day: day(startsAt) });
+  if (reason === "other_day" && startsAt) heading = t("door-for-another-day-day", { day: namedDays(ticket) || day(startsAt) });
+  if (reason === "other_day" && namedDays(ticket)) explanation = t("door-stays-valid-on-its-days");
   if (reason === "other_show" && eventName && startsAt) explanation = t("door-not-used-up-used-up", { name: eventName, day: day(startsAt), clock: clock(startsAt) });
   return { tone: "bad", heading, explanation, ticket };
 }

@@ -6,10 +6,11 @@ import { canCheckSignatures } from "./gate-codes.js";
  * @typedef {{ ticketId: string, orderId: string, issue: number }} Code
  * @typedef {Code & { orderNumber: string, title: string, category?: string, priceName?: string, name?: string,
  *   section?: string, row?: string, seat?: string, admittedAt?: string, gate?: string, barcodeHash?: string,
- *   answers?: { label: string, value: string | true }[] }} Ticket
+ *   days?: number[], answers?: { label: string, value: string | true }[] }} Ticket
+ * @typedef {{ number: number, date: string, endsAt: string }} Day
  * @typedef {{ kid: string, x: string }} Key
  * @typedef {{ showId: string, gate: string, startsAt: string, timeZone: string, cancelled: boolean, admitted: number, expected: number, conflicts: number,
- *   now: string, admitsFrom: string, admitsUntil: string, issuer: string, keys: Key[] }} Door
+ *   now: string, admitsFrom: string, admitsUntil: string, dayTimes?: Day[], issuer: string, keys: Key[] }} Door
  * @typedef {Partial<Code> & { ticketId: string, scanId?: string, scannedAt?: string }} Action A scan, or without `scannedAt` an undo.
  * @typedef {{ id: string, action: Action, sentMs?: number }} Entry `sentMs`: when the ledger had it, by this phone's clock.
  * @typedef {{ loadedMs: number, tickets: Ticket[] }} List `loadedMs`: when its first page was requested, by this phone's clock.
@@ -54,6 +55,18 @@ export const record = (action, sentMs) => changeJournal((entries) => [...entries
  * @returns {(Door & { aheadMs: number }) | null}
  */
 export const door = () => JSON.parse(localStorage.getItem(DOOR) ?? "null");
+
+/** The most days that a door lists. */
+const DAYS_MAX = 32;
+
+/**
+ * Returns the number of the show's day to which a scan belongs. The first is 1.
+ * @param {number} ms
+ */
+export function dayNumber(ms) {
+  const days = door()?.dayTimes ?? [];
+  return days.find((day) => ms < Date.parse(day.endsAt))?.number ?? (days.length < DAYS_MAX ? days.length || 1 : Infinity);
+}
 
 /** @param {Door} read A door that was saved before keeps its `aheadMs`. */
 export const saveDoor = (read) => localStorage.setItem(DOOR, JSON.stringify({ aheadMs: Date.parse(read.now) - Date.now(), ...read }));

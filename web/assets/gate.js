@@ -5,7 +5,7 @@
 import { hasCamera, readCodes } from "./camera.js";
 import { barcodeHash, readCode } from "./gate-codes.js";
 import { allowSound, clock, dismiss, place, price, screenOf, show } from "./gate-result.js";
-import { canWorkOffline, door, list, listed, newId, openList, record, saveDoor, unsent } from "./gate-store.js";
+import { canWorkOffline, dayNumber, door, list, listed, newId, openList, record, saveDoor, unsent } from "./gate-store.js";
 import { connection, fetchPage, prepareForOffline, readDoor, request, SCAN_TIMEOUT_MS, upload } from "./gate-sync.js";
 import { t } from "./texts.js";
 
@@ -31,6 +31,12 @@ const element = (id) => /** @type {HTMLElement} */ (document.getElementById(id))
 const rejection = (message) => (document.documentElement.lang.startsWith("en") ? message : t("failure-not-possible-at-moment"));
 /** The ledger's time. If the phone's clock was set back since the last response, it is the time of that response. */
 const nowMs = () => Math.max(Date.now() + (door()?.aheadMs ?? 0), Date.parse(door()?.now ?? "") || 0);
+
+/**
+ * Returns whether a ticket was used today. An add-on, which has no days, counts only once.
+ * @param {import("./gate-store.js").Ticket} [ticket]
+ */
+const isUsed = (ticket) => ticket?.admittedAt && (ticket.days?.length === 0 || dayNumber(Date.parse(ticket.admittedAt)) >= dayNumber(nowMs()));
 
 /** Returns the tone and the words of the status line. */
 function status() {
@@ -97,8 +103,9 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
     return { tone: "bad", heading: t("door-not-on-the-list"), explanation };
   }
   if (ticket.issue > issue) return { admitted: false, reason: "transferred", ticket };
-  if (ticket.admittedAt) return { admitted: false, reason: "admitted", ticket };
-  const isToday = Date.parse(known.admitsFrom) <= nowMs() && nowMs() <= Date.parse(known.admitsUntil);
+  if (isUsed(ticket)) return { admitted: false, reason: "admitted", ticket };
+  const isAmongDays = !ticket.days?.length || ticket.days.includes(dayNumber(nowMs()));
+  const isToday = isAmongDays && Date.parse(known.admitsFrom) <= nowMs() && nowMs() <= Date.parse(known.admitsUntil);
   if (!isToday && !anyDay) return { admitted: false, reason: "other_day", ticket, startsAt: known.startsAt };
   record({ scanId, ticketId, orderId, issue, scannedAt: new Date(nowMs()).toISOString() });
   return { admitted: true, ticket };
@@ -221,7 +228,7 @@ async function lookUp(search) {
   const tickets = [...list.tickets.values()].filter((ticket) => ticket.orderNumber.replace(/^0*/, "") === number || isNamed(nameWords(ticket.name ?? "")));
   const rows = tickets.slice(0, FOUND_MAX).map((ticket) => {
     const { ticketId, orderId, issue } = ticket;
-    const action = listed(ticketId)?.admittedAt ? t("already-in") : t("let-in");
+    const action = isUsed(listed(ticketId)) ? t("already-in") : t("let-in");
     const textContent = `${action}: ${[ticket.name, place(ticket), price(ticket)].filter(Boolean).join(" · ")}`;
     const button = Object.assign(document.createElement("button"), { className: "button plain wide", textContent });
     button.addEventListener("click", () => enqueue({ shown: { ticketId, orderId, issue } }));

@@ -10,6 +10,7 @@
 //   [data-availability=URL] a list with a stream of its tickets, from the log index [data-since]; in it [data-ticket], [data-version], [data-state], [data-price]
 //   [data-turn=N]           the number of waiting lists and lines in which the visitor waits; one stream reports their changes
 //   #paid                   the confirmation of a purchase: the page scrolls to its top when it appears
+//   input[data-add-on]      the checkbox of an add-on in a refund form: it is ticked with the last ticket
 //   form[data-asks]         is sent in the background outside of a live part as well
 //   form[data-state]        is replaced when this value changes. Other forms keep their content while the page is open.
 //   form[data-busy]         says these words while it is sent
@@ -31,7 +32,7 @@
 import { keepAnswers, restoreAnswers } from "./answers.js";
 import { cardForm } from "./card-form.js";
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
-import { copyBuyerName, sayPrice, send } from "./forms.js";
+import { copyBuyerName, sayPrice, send, tickAddOns } from "./forms.js";
 import { keepLive, wait, wake } from "./live.js";
 import { describeChoice } from "./picker.js";
 import { startSeats } from "./seats.js";
@@ -78,6 +79,7 @@ if (page) history.replaceState(null, "", page.href);
 document.addEventListener("submit", send);
 document.addEventListener("click", press);
 document.addEventListener("input", sayPrice);
+document.addEventListener("input", tickAddOns);
 document.addEventListener("input", copyBuyerName);
 document.addEventListener("input", keepAnswers);
 document.addEventListener("shown", dress);

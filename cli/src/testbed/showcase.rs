@@ -32,6 +32,8 @@ struct Category {
 #[derive(Debug)]
 enum Stock {
     Standing(u32),
+    /// Standing, on these days of the show. Without any day it is an add-on.
+    Days(u32, &'static [u32]),
     /// Rows of one section. `blocks` has the numbers of seats between the aisles.
     Rows {
         section: &'static str,
@@ -144,10 +146,29 @@ pub const CONCERT: Production = Production {
     parties: 0,
 };
 
-pub const PRODUCTIONS: [&Production; 6] = [
+/// A festival of three days, whose tickets share the site's capacity.
+const FESTIVAL: Production = Production {
+    name: "Bayside Folk Days",
+    description: "Three days of songs on two stages. Come for one day or for all, and learn a tune in the workshop.",
+    venue: &PARK,
+    days_ahead: &[40],
+    times: ["13:00", "14:00"],
+    categories: &[
+        category("Festival pass", "120", Stock::Standing(FESTIVAL_CAPACITY)),
+        category("First day", "45", Stock::Days(FESTIVAL_CAPACITY, &[1])),
+        category("Second day", "55", Stock::Days(FESTIVAL_CAPACITY, &[2])),
+        category("Third day", "45", Stock::Days(FESTIVAL_CAPACITY, &[3])),
+        category("Fiddle workshop", "15", Stock::Days(20, &[])),
+    ],
+    parties: 0,
+};
+const FESTIVAL_CAPACITY: u32 = 1_500;
+
+pub const PRODUCTIONS: [&Production; 7] = [
     &PLAY,
     &GAME,
     &CONCERT,
+    &FESTIVAL,
     &Production {
         name: "Ada Marlow Trio",
         description: "Piano, bass and drums in a cellar for thirty.",
@@ -207,7 +228,7 @@ impl Stock {
         };
         let mut segments = Vec::new();
         match *self {
-            Stock::Standing(_) => {}
+            Stock::Standing(_) | Stock::Days(..) => {}
             Stock::Rows { section, rows, blocks } => {
                 for (depth, row) in rows.chars().enumerate() {
                     let mut first = 1;
@@ -254,11 +275,17 @@ impl Production {
     fn details(&self, day_ms: u64) -> Value {
         let at = |ms: u64, time: &str| format!("{}T{time}", &rfc3339(ms).as_str()[..10]);
         let (Venue { name, city, zone, currency, organiser }, [doors, start]) = (self.venue, self.times);
-        json!({
+        let mut details = json!({
             "name": self.name, "description": self.description, "venue": name, "city": city, "timeZone": zone,
             "currency": currency, "organiserName": organiser, "doorsAt": at(day_ms, doors), "startsAt": at(day_ms, start),
             "refundsEndAt": at(day_ms - 7 * DAY_MS, "12:00"),
-        })
+        });
+        if self.name == FESTIVAL.name {
+            let end = json!(at(day_ms + 2 * DAY_MS, "23:00"));
+            (details["endsAt"], details["saleEndsAt"]) = (end.clone(), end);
+            details["capacity"] = json!(FESTIVAL_CAPACITY);
+        }
+        details
     }
 
     /// Lets guests buy tickets. Those with seats sit here and there in the front rows.
@@ -290,8 +317,10 @@ impl Category {
             self.prices.iter().map(|(name, price)| json!({ "name": name, "price": price })).collect();
         let mut body =
             json!({ "name": self.name, "price": self.price, "prices": prices, "byNameOnly": self.name == WHEELCHAIR });
-        if let Stock::Standing(capacity) = self.stock {
-            body["capacity"] = json!(capacity);
+        match self.stock {
+            Stock::Standing(capacity) => body["capacity"] = json!(capacity),
+            Stock::Days(capacity, days) => (body["capacity"], body["days"]) = (json!(capacity), json!(days)),
+            Stock::Rows { .. } | Stock::Tier { .. } => {}
         }
         let category = post(client, organiser, &format!("/api/shows/{show}/categories"), Some(body)).await?;
         let segments = self.stock.segments(&category);

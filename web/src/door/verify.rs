@@ -9,6 +9,7 @@ use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
 use holdfast_api::for_pages::{Rejection, entry_window};
+use holdfast_api::model::days::DayView;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_language::t;
 use http::Uri;
@@ -23,7 +24,7 @@ use crate::ui::form::{Form, fresh_key};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Seat, SeatExt, Ticket, order_number};
 use crate::ui::visit::Visit;
-use crate::ui::when::{Moment, VenueTime};
+use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// The field by which staff confirm a ticket of another day.
 const ANY_DAY: &str = "anyDay";
@@ -34,6 +35,13 @@ const SHOW_PAGES_MAX: usize = 20;
 
 /// Returns whether one scan admits a ticket at `now_ms`. A ticket without a date is for every day.
 fn is_today(seat: &Seat, now_ms: u64) -> bool {
+    let is_now = |day: &DayView| {
+        let has_begun = day.number == 1 || day.starts_at.ms() <= Some(now_ms);
+        has_begun && day.ends_at.is_none_or(|end| Some(now_ms) < end.ms())
+    };
+    if !seat.admits.day_times.is_empty() && !seat.admits.day_times.iter().any(is_now) {
+        return false;
+    }
     let is_running = seat.starts_ms() <= Some(now_ms) && Some(now_ms) <= seat.lasts_until_ms();
     is_running || seat.starts_ms().is_none_or(|ms| entry_window::around(ms, &seat.zone()).contains(&now_ms))
 }
@@ -88,7 +96,7 @@ impl Verdict {
     }
 
     fn starts(&self) -> Option<VenueTime> {
-        self.seat.starts()
+        self.seat.when()
     }
 
     /// Returns when a holder was admitted with it before, in the venue's time zone.
@@ -109,9 +117,9 @@ impl Verdict {
             Some(Rejection::Listed) => t!("door-listed-resale-holder-can"),
             Some(Rejection::Exchanged) => t!("door-exchanged-buyer-another-ticket"),
             Some(Rejection::Resold) => t!("door-resold-buyer-new-code"),
-            // Only a gate gives the last four reasons.
+            // Only a gate gives the last five reasons.
             Some(Rejection::Malformed | Rejection::OtherShow | Rejection::OtherSeller)
-            | Some(Rejection::OtherDay | Rejection::Undone)
+            | Some(Rejection::OtherDay | Rejection::OtherGate | Rejection::Undone)
             | None => t!("door-no-ticket-ours-make"),
         }
     }
@@ -264,7 +272,7 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
     } else if let Some(effect) = shown.obstacle(&checked, visit.now_ms()).filter(|_| form.get(ANY_DAY).is_empty()) {
         shown.effect = effect;
     } else {
-        match admit(&visit, &checked, gate, form.get("key")).await {
+        match admit(&visit, &checked, &form).await {
             Ok(()) => shown.effect = Effect::Admitted,
             // Another gate was faster, or the code became void at this moment. A second check shows which.
             Err(error) if ["already_admitted", "order_refunded", "ticket_transferred"].contains(&error.code()) => {
@@ -332,11 +340,13 @@ async fn sells(visit: &Visit, verdict: &Verdict) -> Result<bool, PageError> {
 }
 
 /// Admits the holder of a ticket.
-async fn admit(visit: &Visit, verdict: &Verdict, gate: &str, key: &str) -> Result<(), PageError> {
+async fn admit(visit: &Visit, verdict: &Verdict, form: &Form) -> Result<(), PageError> {
+    let (gate, key) = (form.get("gate"), form.get("key"));
     let ticket = verdict.ticket_id.as_deref().unwrap_or_default();
     // One page can send several tickets, if the visitor goes back to it.
     let key = if key.is_empty() { String::new() } else { format!("{key}-{ticket}") };
-    let body = json!({ "orderId": verdict.order_id, "issue": verdict.issue, "gate": gate });
+    let any_day = !form.get(ANY_DAY).is_empty();
+    let body = json!({ "orderId": verdict.order_id, "issue": verdict.issue, "gate": gate, ANY_DAY: any_day });
     visit.api.post(format!("/api/tickets/{}/admit", encoded(ticket)), body).once(&key).send().await?;
     Ok(())
 }

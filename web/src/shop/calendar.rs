@@ -21,6 +21,7 @@ fn of_seat(seat: Seat, sequence: u64) -> Option<Entry> {
         name,
         starts_ms,
         ends_ms: None,
+        days_ms: None,
         venue,
         seat: String::new(),
         notes: Vec::new(),

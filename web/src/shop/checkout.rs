@@ -30,6 +30,8 @@ pub struct Checkout {
     pub takes_code: bool,
     /// Why the code that the buyer has entered was rejected. Empty if none was.
     pub code_problem: String,
+    /// The path of the show's add-ons, if one is on sale.
+    pub add_ons: Option<String>,
     /// The show's deadline for refund requests has passed.
     pub refunds_ended: bool,
 }
@@ -67,6 +69,7 @@ impl Checkout {
                 && organised.is_some_and(|show| show.accepts_codes)
                 && super::late_code::takes_code(order),
             code_problem: String::new(),
+            add_ons: organised.filter(|show| show.sells_add_ons()).map(|show| format!("{}#add-ons", show.path())),
             is_cancelled: show.as_ref().is_some_and(Show::is_cancelled),
             refunds_ended: organised.is_some_and(|show| show.refunds_ended(visit.now_ms())),
         };

@@ -51,10 +51,11 @@ impl HeldExt for Held {
 
     fn kind(&self) -> String {
         let place = [&self.seat.section, &self.seat.row, &self.seat.seat].map(Option::as_deref);
-        match &self.category.category_name {
+        let kind = match &self.category.category_name {
             Some(name) => display::category_kind(name, self.category.price_name.as_deref(), self.name(), place),
             None => display::ticket_kind(&self.title, self.name(), place).into(),
-        }
+        };
+        display::kind_with_days(&kind, "", self.seat.admits.is_add_on())
     }
 
     fn key(&self) -> Id {

@@ -163,6 +163,10 @@ impl ClusterVersion {
         Feature::ReceiptCorrections.enabled(self.0)
     }
 
+    pub fn has_day_tickets(self) -> bool {
+        Feature::DayTickets.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

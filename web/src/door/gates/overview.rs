@@ -15,15 +15,20 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::Count;
+use crate::ui::views::{Category, Show};
 use crate::ui::visit::{Visit, go};
 
 #[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct Gate {
     id: String,
     name: String,
     /// `None` once it is revoked.
     url: Option<String>,
     admitted: Count,
+    /// Empty if it admits all categories but add-ons.
+    #[serde(default)]
+    category_ids: Vec<String>,
 }
 
 impl Gate {
@@ -39,11 +44,24 @@ struct GatesPage {
     chrome: Chrome,
     door: Door,
     gates: Vec<Gate>,
+    /// Those of the show, if a gate can name some.
+    categories: Vec<Category>,
     conflicts: Vec<Conflict>,
     /// The cursor of older conflicts.
     next: Option<String>,
     key: String,
     form_state: FormState,
+}
+
+impl GatesPage {
+    fn names_of(&self, gate: &Gate) -> String {
+        let named = self.categories.iter().filter(|category| gate.category_ids.contains(&category.id));
+        named.map(|category| category.name.as_str()).collect::<Vec<_>>().join(", ")
+    }
+
+    fn has_add_ons(&self) -> bool {
+        self.categories.iter().any(Category::is_add_on)
+    }
 }
 
 /// Returns the page. `rejected` is the form of a gate that was not added.
@@ -54,7 +72,18 @@ async fn render(visit: &Visit, id: &str, cursor: &str, rejected: Option<FormStat
     let gates: Vec<Gate> = visit.api.get(door.route("gates")).json().await?;
     let (conflicts, next) = door.page(&visit.api, "conflicts", &[("cursor", cursor)]).await?;
     let form_state = rejected.unwrap_or_else(|| FormState::of(&[("name", &format!("Door {}", gates.len() + 1))]));
-    Ok(GatesPage { chrome: Chrome::new(visit, "sell"), door, gates, conflicts, next, key: fresh_key(), form_state })
+    let categories =
+        if visit.version.has_day_tickets() { Show::read(&visit.api, id).await?.categories } else { Vec::new() };
+    Ok(GatesPage {
+        chrome: Chrome::new(visit, "sell"),
+        door,
+        gates,
+        categories,
+        conflicts,
+        next,
+        key: fresh_key(),
+        form_state,
+    })
 }
 
 /// Leads back to the page after a form, or shows the form's error on it.
@@ -75,8 +104,10 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 
 /// `POST /sell/shows/{id}/gates/add`
 pub async fn add(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    let (path, key) = (format!("/api/shows/{}/gates", encoded(&id)), form.key_for(&["name"]));
-    let sent = visit.api.post(path, json!({ "name": form.get("name") })).once(&key).send().await;
+    let (path, key) = (format!("/api/shows/{}/gates", encoded(&id)), form.key_for(&["name", "category"]));
+    let ticked: Vec<_> = form.fields().iter().filter(|(name, _)| name == "category").map(|(_, id)| id).collect();
+    let body = json!({ "name": form.get("name"), "categoryIds": Some(ticked).filter(|ids| !ids.is_empty()) });
+    let sent = visit.api.post(path, body).once(&key).send().await;
     finish(&visit, &id, &form, sent).await
 }
 

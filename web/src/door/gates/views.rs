@@ -1,5 +1,6 @@
 //! A door, its guests and its conflicts as the API returns them, and the texts for a rejected ticket.
 
+use holdfast_api::model::days::DayView;
 use holdfast_api::model::questions::{AnswerValue, GuestAnswer};
 use holdfast_language::t;
 use serde::Deserialize;
@@ -10,11 +11,11 @@ use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::markdown::label_text;
 use crate::ui::money::Count;
-use crate::ui::views::{Seat, SeatExt};
+use crate::ui::views::{Seat, SeatExt, named_days_label};
 use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
-pub fn reasons() -> [(&'static str, &'static str, &'static str); 16] {
+pub fn reasons() -> [(&'static str, &'static str, &'static str); 17] {
     [
         ("admitted", t!("already-in"), t!("door-a-ticket-counts-once")),
         ("refunded", t!("refunded"), t!("door-money-ticket-went-back")),
@@ -25,6 +26,7 @@ pub fn reasons() -> [(&'static str, &'static str, &'static str); 16] {
         ("cancelled", t!("event-cancelled"), t!("door-no-ticket-event-valid")),
         ("other_show", t!("door-for-another-event"), t!("door-not-used-up")),
         ("other_seller", t!("door-not-one-tickets"), t!("door-another-seller-sold-not")),
+        ("other_gate", t!("door-for-another-gate"), t!("door-gate-does-not-admit")),
         ("other_day", t!("door-for-another-day"), t!("door-not-used-up-if")),
         ("undone", t!("door-this-scan-was-undone"), t!("door-scan-the-ticket-again")),
         ("malformed", t!("door-not-a-ticket"), t!("door-no-ticket-ours-make")),
@@ -49,6 +51,8 @@ pub struct Door {
     pub venue: String,
     starts_at: Moment,
     time_zone: String,
+    #[serde(default)]
+    day_times: Vec<DayView>,
     pub cancelled: bool,
     pub gate: Option<String>,
     pub admitted: Count,
@@ -246,12 +250,20 @@ impl Scanned {
         Ok(Scanned { id, ..scanned })
     }
 
+    /// Returns the days of a ticket that is rejected because it names others.
+    fn other_days(&self, door: &Door) -> Option<String> {
+        let days = self.ticket.as_ref()?.seat.admits.days.as_deref().filter(|_| self.reason == "other_day")?;
+        Some(named_days_label(&door.day_times, days)).filter(|days| !days.is_empty())
+    }
+
     pub fn heading(&self, door: &Door) -> String {
         let entry = self.ticket.as_ref().and_then(|ticket| door.entry_of(ticket));
         match (self.reason.as_str(), entry, &self.starts_at) {
             _ if self.admitted => t!("come-in").into(),
             ("admitted", Some(entry), _) => t!("door-already-in-at-entry", entry),
-            ("other_day", _, Some(start)) => t!("door-for-another-day-day", day = door.at_venue(start).day),
+            ("other_day", _, Some(start)) => {
+                t!("door-for-another-day-day", day = self.other_days(door).unwrap_or(door.at_venue(start).day))
+            }
             (reason, ..) => message(reason).0.into(),
         }
     }
@@ -262,6 +274,7 @@ impl Scanned {
             ("other_show", Some(name), Some(start)) => {
                 t!("door-not-used-up-used-up", name, day = start.day, clock = start.clock)
             }
+            _ if self.other_days(door).is_some() => t!("door-stays-valid-on-its-days").into(),
             _ => explanation.into(),
         }
     }

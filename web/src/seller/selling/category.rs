@@ -9,6 +9,7 @@ use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
 use super::all_dates::{self, AllDates};
+use super::days::{self, DAYS};
 use super::price_rows::{PriceRow, name_fields};
 use super::show::{own, saved_for};
 use crate::client::api::encoded;
@@ -121,6 +122,7 @@ fn form_state_of(show: &Show, category: &Category) -> FormState {
         ("codeOnly".into(), if category.code_only { "yes" } else { "" }.into()),
         ("taxRate".into(), category.tax_rate.clone()),
     ];
+    values.extend(days::values(category.days.as_deref()));
     for (row, named) in PriceRow::all().zip(&category.prices) {
         values.extend(row.values(show, named));
     }
@@ -167,6 +169,9 @@ fn body_of(form: &Form, show: &Show, category: Option<&Category>) -> Result<Valu
     body["taxRate"] = json!(Some(form.get("taxRate")).filter(|rate| !rate.is_empty()).unwrap_or("0"));
     if form.get("kind") != "seated" {
         body["capacity"] = json!(quantity_in(form, "capacity")?);
+        if let Some(days) = days::read(form)? {
+            body[DAYS] = days;
+        }
     }
     Ok(body)
 }
@@ -190,7 +195,7 @@ async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form)
     name_fields(&mut error, form);
     let mut shown = CategoryPage::new(visit, show, category, form.refused(&error), Some(form)).await?;
     let rows = shown.rows();
-    let mut fields = vec!["name", "price", "capacity", "taxRate"];
+    let mut fields = vec!["name", "price", "capacity", "taxRate", DAYS];
     fields.extend(rows.iter().flat_map(|row| row.members().map(|(_, field)| field)));
     if !shown.form_state.errors_beside(&fields).is_empty() {
         shown.alert = refusal_message(&error);

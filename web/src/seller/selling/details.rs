@@ -5,6 +5,7 @@ use holdfast_ledger::identity::normalised;
 use holdfast_ledger::show_times::lasts_several_days;
 use serde_json::{Value, json};
 
+use super::category::quantity_in;
 use super::deadline::{self, Deadline};
 use crate::client::error::PageError;
 use crate::ui::form::{Form, FormState};
@@ -22,19 +23,20 @@ const ASKS_NAME: &str = "asksName";
 /// The hidden field with the zone of a city that is not known.
 pub const USUAL_ZONE: &str = "usualZone";
 const LIMIT: &str = "ticketsPerBuyerMax";
+pub const CAPACITY: &str = "capacity";
 const VERIFIED: &str = "requiresVerifiedAccount";
 const NO_RESALE: &str = "noResale";
 const DEADLINES: [&Deadline; 2] = [&deadline::REFUNDS, &deadline::TRANSFERS];
 
 pub fn fields() -> Vec<&'static str> {
-    let others = ["currency", "timeZone", USUAL_ZONE, LIMIT, VERIFIED, NO_RESALE, ASKS_NAME, TAX_RATE];
+    let others = ["currency", "timeZone", USUAL_ZONE, LIMIT, VERIFIED, NO_RESALE, ASKS_NAME, TAX_RATE, CAPACITY];
     [&TEXTS[..], &TIMES, &DEADLINES.map(|deadline| deadline.field), &others].concat()
 }
 
 /// Returns whether a form uses the fields that are folded away.
 pub fn has_options(form_state: &FormState) -> bool {
     let is_used = |name: &&str| !form_state.is(name, "") || !form_state.error(name).is_empty();
-    ["saleEndsAt", LIMIT, VERIFIED, NO_RESALE, deadline::TRANSFERS.field].iter().any(is_used)
+    ["saleEndsAt", LIMIT, CAPACITY, VERIFIED, NO_RESALE, deadline::TRANSFERS.field].iter().any(is_used)
 }
 
 /// A show's details as the API has them, or as it takes them.
@@ -61,6 +63,7 @@ impl Details {
         let mut values = vec![
             ("timeZone", zone.name().to_string()),
             (LIMIT, self.0[LIMIT].as_u64().map(|limit| limit.to_string()).unwrap_or_default()),
+            (CAPACITY, self.0[CAPACITY].as_u64().map(|capacity| capacity.to_string()).unwrap_or_default()),
             (TAX_RATE, self.text(TAX_RATE).to_string()),
             (VERIFIED, ticked(self.0[VERIFIED] == true)),
             (ASKS_NAME, ticked(self.0[ASKS_NAME] == true)),
@@ -121,6 +124,9 @@ impl Details {
                 json!(text.parse::<u32>().map_err(|_| PageError::field(LIMIT, "invalid", "Enter a whole number"))?)
             }
         };
+        if form.fields().iter().any(|(name, _)| name == CAPACITY) {
+            body[CAPACITY] = json!(capacity(form)?);
+        }
         for name in TIMES {
             let ms = time_field::read(form, name, Some(&zone), saved.ms(name))?;
             if ms != saved.ms(name) {
@@ -172,6 +178,11 @@ impl Details {
         }
         self
     }
+}
+
+/// Reads the capacity that the standing tickets share.
+pub fn capacity(form: &Form) -> Result<Option<u32>, PageError> {
+    (!form.get(CAPACITY).is_empty()).then(|| quantity_in(form, CAPACITY)).transpose()
 }
 
 /// Returns whether a form that was filled in with a city has another one now.

@@ -4,6 +4,7 @@ pub mod all_dates;
 mod category;
 mod change;
 mod chart;
+mod days;
 mod deadline;
 mod default_names;
 pub mod details;

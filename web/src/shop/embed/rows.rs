@@ -1,5 +1,6 @@
 //! The rows that the embedded script shows, with finished texts.
 
+use holdfast_intake::display::kind_with_days;
 use holdfast_language::t;
 use holdfast_ledger::show_times::lasts_several_days;
 use serde::Serialize;
@@ -63,14 +64,15 @@ impl Row {
     }
 
     fn of_prices(show: &Show, category: &Category) -> Vec<Row> {
-        let shortage = category.counts.shortage();
+        let shortage = category.shortage();
         let status = shortage.or(category.counts.is_scarce().then(|| t!("few-left")));
+        let days = kind_with_days("", &show.days_label(category), category.is_add_on());
         let row = |kind: Kind| Row {
             path: show.path(),
             // The note of a closed price says why it is closed.
             status: status.filter(|_| kind.is_open() || shortage.is_some()).unwrap_or_default().into(),
             title: in_one_line(&[category.name.clone(), kind.name]),
-            detail: if shortage.is_some() { String::new() } else { kind.note },
+            detail: in_one_line(&[days.clone(), if shortage.is_some() { String::new() } else { kind.note }]),
             price: kind.price,
         };
         Kind::of(show, category).into_iter().map(row).collect()

@@ -17,7 +17,7 @@ use crate::ui::views::{Category, NamedPrice, Show};
 use crate::ui::visit::Visit;
 
 /// The largest party that the ledger seats together.
-const PARTY_MAX: usize = holdfast_ledger::limits::PARTY_MAX;
+pub const PARTY_MAX: usize = holdfast_ledger::limits::PARTY_MAX;
 /// These start the names of the fields with the number of tickets at a standard price, and at a named one.
 const STANDARD: &str = "standard-";
 const NAMED: &str = "named-";
@@ -278,10 +278,14 @@ pub async fn choice(visit: &Visit, id: &str, form: &Form) -> Result<Choice, Page
     if !is_by_kind(form) && show.categories.iter().all(|category| category.id != category_id(form)) {
         return Err(PageError::bad("required", t!("event-choose-one-categories")));
     }
-    if !(1..=party_max(&show)).contains(&quantity(form)) {
+    let add_ons = show.categories.iter().filter(|it| it.is_add_on()).map(|it| quantity_in(form, &it.id));
+    if quantity(form) == 0 || add_ons.fold(quantity(form), usize::saturating_sub) > party_max(&show) {
         return Err(PageError::bad("invalid", &t!("event-choose-to-count-tickets", count = party_max(&show))));
     }
-    let parties = show.categories.iter().filter_map(|category| party(&show, category, form).transpose());
+    // The pages of an order lead with its first line, which should admit.
+    let mut categories = Vec::from_iter(&show.categories);
+    categories.sort_by_key(|category| category.is_add_on());
+    let parties = categories.into_iter().filter_map(|category| party(&show, category, form).transpose());
     let (parties, passes_limit): (Vec<Value>, Vec<bool>) = parties.collect::<Result<_, _>>()?;
     // A number for a price or a category that is gone must not become a smaller order.
     if parties.iter().filter_map(|party| party["quantity"].as_u64()).sum::<u64>() != quantity(form) as u64 {

@@ -56,10 +56,13 @@ pub struct Offer {
     pub is_scarce: bool,
     pub can_wait: bool,
     pub by_name_only: bool,
+    /// The days on which it admits. May be empty.
+    pub days: String,
+    pub is_add_on: bool,
 }
 
 fn shortage(category: &Category, wanted: usize) -> Option<String> {
-    match (category.counts.shortage(), category.largest_group) {
+    match (category.shortage(), category.largest_group) {
         (Some(words), _) => Some(words.to_string()),
         (None, largest) if largest >= wanted => None,
         (None, 1) if category.seated => Some(t!("event-only-single-seats-left").into()),
@@ -76,7 +79,7 @@ impl Offer {
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[BestSeats]) -> Offer {
         let kinds = Kind::of(show, category);
-        let shortage = shortage(category, wanted);
+        let shortage = shortage(category, if category.is_add_on() { 1 } else { wanted });
         let best = best.iter().find(|best| best.category_id == category.id);
         let place = best.map(|best| {
             let section = if best.section == category.name { "" } else { &best.section };
@@ -93,13 +96,16 @@ impl Offer {
             kinds,
             standard_field: standard_field(category),
             sells_standard: category.sells_standard,
-            largest: category.largest_group,
+            largest: if category.has_ended { 0 } else { category.largest_group },
             can_wait: category.sells_standard
+                && !category.has_ended
                 && category.largest_group < party_max(show)
                 && category.counts.free.0 < category.capacity.0,
             shortage,
             is_scarce: category.counts.is_scarce(),
             by_name_only: category.by_name_only,
+            days: show.days_label(category),
+            is_add_on: category.is_add_on(),
         }
     }
 }

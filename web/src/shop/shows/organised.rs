@@ -11,7 +11,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::code::{BuyersShow, Code};
 use super::heading::{Heading, quantities};
-use super::kinds::{Kind, PRICE_CHANGED, category_id, choice, party_max, quantity};
+use super::kinds::{Kind, PARTY_MAX, PRICE_CHANGED, category_id, choice, party_max, quantity};
 use super::map::SeatMap;
 use super::offer::{BestSeats, Offer};
 use super::seat_map;
@@ -59,12 +59,18 @@ impl OrganisedPage {
 
     /// Returns how many tickets of a kind the visitor can order.
     fn most(&self, offer: &Offer, kind: &Kind) -> usize {
-        if self.is_open() { party_max(&self.show).min(offer.largest).min(kind.most) } else { 0 }
+        let party_max = if offer.is_add_on { PARTY_MAX } else { party_max(&self.show) };
+        if self.is_open() { party_max.min(offer.largest).min(kind.most) } else { 0 }
+    }
+
+    fn is_first_add_on(&self, offer: &Offer) -> bool {
+        self.offers.iter().find(|other| other.is_add_on).is_some_and(|first| first.id == offer.id)
     }
 
     /// Returns the number that was sent. In a new form, a single line has the whole party, and several all have 0.
     fn count(&self, offer: &Offer, kind: &Kind) -> usize {
-        let lines = self.offers.iter().flat_map(|offer| offer.kinds.iter().filter(|kind| self.most(offer, kind) > 0));
+        let tickets = self.offers.iter().filter(|offer| !offer.is_add_on);
+        let lines = tickets.flat_map(|offer| offer.kinds.iter().filter(|kind| self.most(offer, kind) > 0));
         let is_single = lines.count() == 1 && kind.is_for_all && self.is_chosen(offer) && self.alert.is_empty();
         let default = if is_single { self.wanted } else { 0 };
         self.form_state.value(&kind.field).parse().unwrap_or(default).min(self.most(offer, kind))
@@ -130,13 +136,14 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
     let wanted = if tickets == 0 { default } else { tickets }.min(party_max(&show));
     let stocked = show.categories.iter().filter(|category| category.capacity.0 > 0);
     let best = BestSeats::read(visit, &show, wanted, &code.valid).await;
-    let offers: Vec<Offer> = stocked.map(|category| Offer::new(&show, category, wanted, &best)).collect();
+    let mut offers: Vec<Offer> = stocked.map(|category| Offer::new(&show, category, wanted, &best)).collect();
+    offers.sort_by_key(|offer| offer.is_add_on);
     // Without the map, the page still sells the best seats.
     let map = match show.seats() > 0 && !show.is_cancelled() {
         true => SeatMap::of_plan(visit, &show, View::default()).await.ok(),
         false => None,
     };
-    let fitting = || offers.iter().filter(|offer| offer.shortage.is_none() && !offer.by_name_only);
+    let fitting = || offers.iter().filter(|offer| offer.shortage.is_none() && !offer.by_name_only && !offer.is_add_on);
     // A buyer with a code has come for its price.
     let has_code = |kind: &Kind| (kind.needs_code || !kind.discounted.is_empty()) && kind.is_open();
     let first = fitting().find(|offer| offer.kinds.iter().any(has_code));
@@ -179,7 +186,7 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
     }
     let mut shown = page_of(visit, BuyersShow::read(visit, id).await?, quantity(form)).await;
 
-    if shown.offers.iter().any(|offer| offer.id == category_id(form) && offer.shortage.is_none()) {
+    if shown.offers.iter().any(|offer| offer.id == category_id(form) && offer.shortage.is_none() && !offer.is_add_on) {
         shown.chosen = category_id(form).to_string();
     }
     let alert =

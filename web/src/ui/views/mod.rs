@@ -1,6 +1,7 @@
 //! How pages present the API's responses. The types are the API's own, and extension traits add the presentation.
 
 mod card;
+mod days;
 mod issued;
 mod labels;
 mod named_price;
@@ -14,6 +15,7 @@ pub mod takings;
 mod ticket;
 
 pub use card::Card;
+pub use days::named_days_label;
 pub use holdfast_events::order_number::{order_id, order_number};
 pub use issued::{IssuedExt, method_label};
 pub use labels::{in_one_line, seat_label, seats_label};

@@ -1,12 +1,15 @@
 //! The seat that a ticket is for. API responses about tickets, orders, lines and sales include it alongside their own
 //! members.
 
+use std::ops::Range;
+
 use holdfast_api::model::line_category::LineCategory;
 use holdfast_api::model::seat::SeatView;
-use holdfast_intake::display::{category_kind, ticket_kind};
+use holdfast_intake::display::{category_kind, kind_with_days, ticket_kind};
 use holdfast_intake::moment::Zone;
 use holdfast_language::t;
 
+use super::days::days_label;
 use super::labels::{event_label, in_one_line, place_beside, seat_label};
 use crate::client::api::encoded;
 use crate::ui::when::{Moment, MomentExt, VenueTime, venue_zone};
@@ -25,8 +28,8 @@ pub trait SeatExt {
     fn event_beside(&self, title: &str) -> String;
     /// Returns event, venue and place in one line, without the parts that `title` already contains.
     fn details_beside(&self, title: &str) -> String;
-    /// Returns what a ticket's category and price add to the seat, such as `Reduced`. A loose ticket and an old order
-    /// have that only in their title.
+    /// Returns what a ticket's category and price add to the seat, such as `Reduced`, with the days that it names. A
+    /// loose ticket and an old order have that only in their title.
     fn kind_in(&self, title: &str, category: &LineCategory) -> String;
     /// Returns a ticket's title, without a category that only repeats the seat.
     fn name_in(&self, title: &str, category: &LineCategory) -> String;
@@ -44,6 +47,10 @@ pub trait SeatExt {
     /// Returns a moment in the venue's time zone.
     fn at_venue(&self, moment: &Moment) -> VenueTime;
     fn starts(&self) -> Option<VenueTime>;
+    /// Like [`SeatExt::starts`], but for a ticket that names days, it has those in place of the show's start.
+    fn when(&self) -> Option<VenueTime>;
+    /// Returns the time from the first to the last day that a ticket names. It is empty for an add-on.
+    fn days_ms(&self) -> Option<Range<u64>>;
     /// Returns the start in milliseconds since the Unix epoch.
     fn starts_ms(&self) -> Option<u64>;
     /// Returns the time until which its show lasts, if that is after the start.
@@ -78,7 +85,7 @@ impl SeatExt for Seat {
     fn kind_in(&self, title: &str, category: &LineCategory) -> String {
         let event = self.event_name.as_deref().unwrap_or_default();
         let place = [&self.section, &self.row, &self.seat].map(Option::as_deref);
-        match &category.category_name {
+        let kind = match &category.category_name {
             // Without a seat, the category is all that tells the ticket from others.
             Some(name) if self.place().is_empty() => category_kind(name, category.price_name.as_deref(), "", place),
             Some(name) => category_kind(name, category.price_name.as_deref(), event, place),
@@ -86,7 +93,8 @@ impl SeatExt for Seat {
                 title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title).into()
             }
             None => ticket_kind(title, event, place).into(),
-        }
+        };
+        kind_with_days(&kind, &days_label(&self.admits.day_times), self.admits.is_add_on())
     }
 
     fn name_in(&self, title: &str, category: &LineCategory) -> String {
@@ -122,7 +130,7 @@ impl SeatExt for Seat {
     }
 
     fn in_full(&self, title: &str) -> String {
-        let starts = self.starts().map(|starts| starts.text).unwrap_or_default();
+        let starts = self.when().map(|starts| starts.text).unwrap_or_default();
         in_one_line(&[title.to_string(), self.event_beside(title), starts, self.place()])
     }
 
@@ -140,6 +148,18 @@ impl SeatExt for Seat {
 
     fn starts(&self) -> Option<VenueTime> {
         Some(self.at_venue(self.starts_at.as_ref()?))
+    }
+
+    fn when(&self) -> Option<VenueTime> {
+        let Some(first) = self.admits.day_times.first() else { return self.starts() };
+        let days = days_label(&self.admits.day_times);
+        Some(VenueTime { text: days.clone(), local: days.clone(), day: days, ..self.at_venue(&first.starts_at) })
+    }
+
+    fn days_ms(&self) -> Option<Range<u64>> {
+        let days = &self.admits.day_times;
+        let Some((first, last)) = days.first().zip(days.last()) else { return self.admits.is_add_on().then_some(0..0) };
+        Some(first.starts_at.ms()?..last.ends_at?.ms()?)
     }
 
     fn starts_ms(&self) -> Option<u64> {

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use holdfast_api::model::days::DayView;
 use holdfast_api::model::discounts::ShowDiscountView;
 use holdfast_api::model::prices::CurrentPriceView;
 use holdfast_api::model::questions::QuestionView;
@@ -81,6 +82,12 @@ pub struct Category {
     /// The current price, and those that follow it.
     pub current: Vec<CurrentPrice>,
     pub capacity: Count,
+    /// The numbers of the days on which it admits. `None` for all, and empty for an add-on.
+    pub days: Option<Vec<u32>>,
+    /// Whether its last day is over.
+    pub has_ended: bool,
+    /// If it shares the show's capacity: the tickets that would be free if all locks ended.
+    pub unsold: Option<u32>,
     pub counts: Counts,
     /// The largest party that its free stock seats together.
     pub largest_group: usize,
@@ -142,6 +149,10 @@ pub struct Show {
     /// `None` for an open show.
     pub production_id: Option<String>,
     pub ends_at: Option<Moment>,
+    /// Its days, if it has several. Lists do not have them.
+    pub day_times: Vec<DayView>,
+    /// The most standing tickets on each day.
+    pub capacity: Option<Count>,
     pub asks_name: bool,
     /// Lists do not have them.
     pub questions: Vec<QuestionView>,
@@ -201,6 +212,9 @@ impl From<CategoryView<'static>> for Category {
             current: view.current_price.into_iter().chain(view.next_prices).collect(),
             capacity: view.capacity.grouped(),
             counts: Counts::of(view.free, view.locked, view.sold),
+            days: view.days,
+            has_ended: view.ended == Some(true),
+            unsold: view.unsold,
             largest_group: view.largest_group as usize,
             waiting: view.waiting.grouped(),
             by_name_only: view.by_name_only == Some(true),
@@ -226,6 +240,8 @@ impl From<ShowView<'static>> for Show {
             address: text(view.address),
             production_id: view.production_id.map(|id| id.to_string()),
             ends_at: view.ends_at,
+            day_times: view.day_times,
+            capacity: view.capacity.map(|capacity| capacity.grouped()),
             asks_name: view.asks_name,
             questions: view.questions,
             hidden_questions: view.hidden_questions,

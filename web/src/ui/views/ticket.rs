@@ -1,5 +1,6 @@
 //! Tickets, as the API returns them.
 
+use holdfast_api::model::days::DaysView;
 use holdfast_api::model::tickets::TicketView;
 use holdfast_events::wire::types::TicketStatus;
 use holdfast_language::t;
@@ -63,6 +64,7 @@ impl From<TicketView<'static>> for Ticket {
                 seat,
                 starts_at,
                 lasts_until: None,
+                admits: DaysView { days: view.days, day_times: view.day_times },
                 time_zone,
                 delivery: view.delivery,
             },
@@ -117,7 +119,7 @@ impl Ticket {
     }
 
     pub fn starts(&self) -> Option<VenueTime> {
-        self.seat.starts()
+        self.seat.when()
     }
 
     pub fn sale_ends(&self) -> Option<VenueTime> {

@@ -62,7 +62,7 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
     let name = format!("tickets-{}.pdf", tickets.first().ok_or_else(PageError::no_page)?.order_number);
     // The visitor's locale belongs to this task, so times and prices are formatted here.
     let shown = |ticket: Held| {
-        let starts = ticket.seat.starts().map(|starts| starts.text).unwrap_or_default();
+        let starts = ticket.seat.when().map(|starts| starts.text).unwrap_or_default();
         let paid = ticket.price.as_ref().filter(|price| price.minor(ticket.currency) != Some(0));
         let price = paid.map(|price| price.shown(ticket.currency.code())).unwrap_or_default();
         (ticket, starts, price)
@@ -121,7 +121,7 @@ fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: ho
         price,
         seller,
         refund_rule,
-        is_daily,
+        is_daily: is_daily && ticket.seat.admits.days.is_none_or(|days| days.len() > 1),
         code,
     }
 }
@@ -165,8 +165,12 @@ async fn calendar_of(visit: &Visit, mut tickets: Vec<Held>) -> Result<Response, 
             name: ticket.name().into(),
             starts_ms,
             ends_ms: shows.get(ticket).and_then(Show::ends_ms),
+            days_ms: ticket.seat.days_ms(),
             venue: shows.venue(ticket),
-            seat: ticket.seat.place(),
+            seat: match ticket.seat.admits.days {
+                Some(_) => ticket.seat.kind_in(&ticket.title, &ticket.category),
+                None => ticket.seat.place(),
+            },
             notes: shows.notes(ticket).lines(),
             page: format!("/my/tickets/{}", ticket.ticket_id),
             is_cancelled: false,

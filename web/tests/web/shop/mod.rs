@@ -2,6 +2,7 @@
 
 mod buying;
 mod change_of_mind;
+mod days;
 mod derived;
 mod discounts;
 mod embed;

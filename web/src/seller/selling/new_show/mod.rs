@@ -93,6 +93,11 @@ impl NewPage {
         }
     }
 
+    /// The released form has no days.
+    fn day_choices(&self) -> Option<Vec<(String, String)>> {
+        None
+    }
+
     fn rejected(mut self, error: PageError) -> Result<Response, PageError> {
         if !error.is_correctable() {
             return Err(error);

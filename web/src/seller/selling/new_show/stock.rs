@@ -14,6 +14,7 @@ use super::lines::{BLOCKS, KINDS};
 use super::terms::Terms;
 use crate::client::error::PageError;
 use crate::seller::selling::category::quantity_in;
+use crate::seller::selling::days::{self, DAYS};
 use crate::seller::selling::default_names::DefaultNames;
 use crate::ui::form::Form;
 
@@ -92,6 +93,7 @@ impl Stock {
             }
             let mut category = Terms::read(form, &price, currency, defaults.reduced)?.category(form, name)?;
             category["capacity"] = json!(quantity_in(form, &quantity)?);
+            category[DAYS] = days::of_choice(form.get(&format!("{name_field}Days")));
             categories.push(category);
         }
         Ok(Stock { categories, plan })

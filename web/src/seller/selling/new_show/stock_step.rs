@@ -15,6 +15,7 @@ use crate::client::error::PageError;
 use crate::seller::import::off_thread;
 use crate::seller::selling::all_dates::coming_dates;
 use crate::seller::selling::default_names::DefaultNames;
+use crate::seller::selling::details::{self, CAPACITY};
 use crate::seller::selling::show::own;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
@@ -45,6 +46,11 @@ impl StockPage {
             alert: String::new(),
         }
     }
+
+    /// Returns the days that a line can name. `None` if the form asks neither for days nor for a shared capacity.
+    fn day_choices(&self) -> Option<Vec<(String, String)>> {
+        self.chrome.version().has_day_tickets().then(|| self.show.day_choices())
+    }
 }
 
 /// Reads the tickets of a form. Seats that the organiser has not seen yet give their preview and its hash instead.
@@ -69,7 +75,9 @@ pub(super) async fn read(
 
 /// `GET /sell/shows/{id}/stock`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    ok(&StockPage::new(&visit, own(&visit, &id).await?, FormState::default()))
+    let show = own(&visit, &id).await?;
+    let capacity = show.capacity.map(|capacity| capacity.0.to_string()).unwrap_or_default();
+    ok(&StockPage::new(&visit, show, FormState::of(&[(CAPACITY, &capacity)])))
 }
 
 /// `POST /sell/shows/{id}/stock`
@@ -100,7 +108,11 @@ async fn add(visit: &Visit, show: &Show, form: &Form) -> Result<Option<(Preview,
     if tickets.categories.is_empty() && show.categories.is_empty() {
         return Err(PageError::bad("required", "Enter standing tickets or seats, or import a plan"));
     }
+    let capacity = details::capacity(form)?;
     for date in &dates {
+        if capacity.map(u64::from) != show.capacity.map(|capacity| capacity.0) {
+            visit.api.patch(format!("/api{}", date.path()), json!({ CAPACITY: capacity })).uncounted().send().await?;
+        }
         tickets.stock(&visit.api, date).await?;
     }
     Ok(None)

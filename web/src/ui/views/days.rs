@@ -1,0 +1,64 @@
+//! The days of a show, and the categories that admit on some of them or share a capacity.
+
+use holdfast_api::model::days::DayView;
+use holdfast_intake::display;
+use holdfast_language::t;
+
+use super::show::{Category, Show};
+
+/// Names days: `Sat 5 Jul and Sun 6 Jul`.
+pub fn days_label<'a>(days: impl IntoIterator<Item = &'a DayView>) -> String {
+    display::days(days.into_iter().map(|day| (day.number, day.date.as_str())))
+}
+
+/// Names the days of a show that have these numbers.
+pub fn named_days_label(all: &[DayView], numbers: &[u32]) -> String {
+    days_label(all.iter().filter(|day| numbers.contains(&day.number)))
+}
+
+impl Category {
+    pub fn is_add_on(&self) -> bool {
+        self.days.as_ref().is_some_and(Vec::is_empty)
+    }
+
+    /// Returns why nothing of it can be bought. Locks in other categories may hold its share of the show's capacity.
+    pub fn shortage(&self) -> Option<&'static str> {
+        match self.unsold.filter(|_| self.counts.free.0 == 0) {
+            _ if self.has_ended => Some(t!("event-no-longer-on-sale")),
+            Some(0) => Some(t!("sold-out")),
+            Some(_) => Some(t!("event-sold-out-for-now")),
+            None => self.counts.shortage(),
+        }
+    }
+
+    /// Returns its numbers for the organiser: `3 of 10 sold, 1 held`.
+    pub fn counts_label(&self) -> String {
+        let counts = self.counts;
+        match self.unsold {
+            Some(_) => format!("{} sold, {} held, {} left", counts.sold, counts.locked, counts.free),
+            None => counts.label(),
+        }
+    }
+}
+
+impl Show {
+    /// Names the days on which a category admits. Empty for an add-on, and if no category names a day.
+    pub fn days_label(&self, category: &Category) -> String {
+        let names_days = |other: &Category| other.days.is_some() && !other.is_add_on();
+        match &category.days {
+            Some(numbers) => named_days_label(&self.day_times, numbers),
+            None if !self.day_times.is_empty() && self.categories.iter().any(names_days) => t!("event-all-days").into(),
+            None => String::new(),
+        }
+    }
+
+    /// Returns the number and the name of each day, if it has several.
+    pub fn day_choices(&self) -> Vec<(String, String)> {
+        self.day_times.iter().map(|day| (day.number.to_string(), days_label([day]))).collect()
+    }
+
+    /// Returns whether the holder of a ticket can buy an add-on now.
+    pub fn sells_add_ons(&self) -> bool {
+        self.closed.is_none() && self.categories.iter().any(|it| it.is_add_on() && it.shortage().is_none())
+    }
+}

@@ -1,0 +1,65 @@
+//! The pages of a festival with day tickets and an add-on.
+
+use holdfast_testkit::gates::{Gate, festival, one_of_each};
+use serde_json::json;
+
+use crate::browser::Browser;
+
+#[tokio::test(start_paused = true)]
+async fn an_organiser_sets_days_and_a_buyer_sees_them() {
+    let ((organiser, mut api), (buyer, _)) = (Browser::with_client().await, Browser::signed_up().await);
+    let details = json!({
+        "name": "Folk Days", "venue": "Park", "timeZone": "Europe/Berlin", "currency": "EUR", "organiserName": "Folk",
+        "startsAt": "2031-07-04T14:00", "endsAt": "2031-07-06T23:00",
+    });
+    let public = format!("/shows/{}", api.post("/api/shows", details).await.is(201).id());
+    let (manage, best) = (format!("/sell{public}"), format!("{public}/best"));
+    let (stock, add) = (format!("{manage}/stock"), format!("{manage}/categories/new"));
+    let line = [("kind0", "Weekend"), ("kindPrice0", "0"), ("quantity0", "50"), ("kind0Days", ""), ("capacity", "2")];
+    organiser.submit(&stock, &stock, &line).await.is(303);
+    let category = |name, admits| vec![("name", name), ("price", "0"), ("capacity", "50"), ("admits", admits)];
+    organiser.submit(&add, &add, &category("Workshop", "add-on")).await.is(303);
+    organiser.submit(&add, &add, &category("Day two", "some")).await.is(400).has("Tick the days");
+    organiser.submit(&add, &add, &[category("Day two", "some"), vec![("days", "2")]].concat()).await.is(303);
+    organiser.get(&manage).await.is(200).has("at most 2 on each day").has("Sat 5 Jul · 0 sold, 0 held, 2 left");
+    let show = api.post(&format!("/api{public}/publish"), json!({})).await.is(200).body;
+    let [_, workshop, day] = [0, 1, 2].map(|at| format!("standard-{}", show["categories"][at]["id"].as_str().unwrap()));
+
+    let page = buyer.get(&public).await.is(200).has("All days").has("Sat 5 Jul");
+    assert!(page.html.find(">Day two<") < page.html.find("id=\"add-ons\""), "add-ons come last");
+    buyer.answer(page, &best, &[(&workshop, "1")]).await.is(409).has("An add-on is sold only with a ticket");
+    let order = buyer.submit(&public, &best, &[(&day, "2"), (&workshop, "1")]).await.is(303).location;
+    buyer.get(&order).await.is(200).has("Day two · Sat 5 Jul");
+    buyer.submit(&order, &format!("{order}/pay"), &[]).await.is(303);
+    buyer.get(&order).await.is(200).has(">Sat 5 Jul<").has(&format!("{public}#add-ons"));
+    buyer.get(&public).await.is(200).has("Sold out").has(&workshop).has_not(&day);
+    let wallet = public.replace("/shows", "/my/tickets");
+    buyer.get(&wallet).await.is(200).has(">Sat 5 Jul<").has("Workshop · Add-on, no admission");
+    let calendar = buyer.get(&format!("{wallet}/calendar.ics")).await.is(200);
+    calendar.has("DTSTART:20310705T030000Z").has("DTEND:20310706T030000Z");
+}
+
+#[tokio::test(start_paused = true)]
+async fn staff_learn_that_a_ticket_is_for_another_day_or_gate() {
+    let ((organiser, api), (_, buyer)) = (Browser::with_client().await, Browser::with_client().await);
+    let (show, [_, _, second, workshop]) = festival(&api).await;
+    let tickets = one_of_each(&show, &buyer, &[&second, &workshop]).await;
+    let [day, add_on] = [0, 1].map(|at| tickets[at]["code"].as_str().unwrap());
+    let (staff, gate) = (Browser::new(), Gate::of(&api, &show.id, "Main").await.page());
+    let scan = format!("{gate}/scan");
+    staff
+        .submit(&gate, &scan, &[("code", day)])
+        .await
+        .is(200)
+        .has("For another day: ")
+        .has("stays valid on its own days");
+    staff.submit(&gate, &scan, &[("code", add_on)]).await.is(200).has("For another gate");
+
+    let checked = organiser.submit("/verify", "/verify", &[("token", day)]).await.is(200).has("For another day: ");
+    organiser.answer(checked, "/verify", &[]).await.is(200).has("The ticket is used now");
+    organiser.submit("/verify", "/verify", &[("token", add_on)]).await.is(409).has("This is an add-on");
+
+    let gates = format!("/sell/shows/{}/gates", show.id);
+    organiser.submit(&gates, &format!("{gates}/add"), &[("name", "Tent"), ("category", &workshop)]).await.is(303);
+    organiser.get(&gates).await.is(200).has("Only <bdi>Workshop</bdi>");
+}
