@@ -11,6 +11,7 @@ mod conference;
 mod devices;
 mod embed;
 mod example;
+mod festival;
 pub mod gates;
 mod moving_in;
 mod office_jobs;
