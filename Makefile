@@ -134,11 +134,13 @@ suite-seeds: tools-check test-build
 	$(if $(TESTS),,$(STAGE) walk $(THIS) walk || code=1; $(STAGE) models $(THIS) models || code=1;) \
 	exit $$code
 
-# Walks over the whole ledger in an optimised build, which needs no RocksDB. FIRST=N and SEEDS=N choose other seeds.
+# Walks over the whole ledger in an optimised build, which needs no RocksDB. FIRST=N and SEEDS=N choose other seeds, and
+# PLANT=NAME plants a bug.
 # The wrapper would not optimise a test program, so this clone has its own target directory for it.
 walk:
 	@$(CLONE) $(KEEP_CACHES)
-	WALK_FIRST=$(FIRST) WALK_SEEDS=$(SEEDS) CARGO_PROFILE_DEV_OPT_LEVEL=2 cargo test --locked \
+	WALK_FIRST=$(FIRST) WALK_SEEDS=$(SEEDS) WALK_PLANT=$(PLANT) CARGO_PROFILE_DEV_OPT_LEVEL=2 \
+		cargo test --locked $(if $(PLANT),--features planted) \
 		--target-dir "$(CLONE_DIR)/walk" -p holdfast-ledger --test whole_walk -- --ignored --nocapture
 
 # Checks the models of replication with Spin. It needs neither Rust nor RocksDB, so it does without setup.sh.

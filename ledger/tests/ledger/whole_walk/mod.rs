@@ -113,6 +113,7 @@ fn fixed_seeds_pass_every_check() {
 }
 
 /// The variables `WALK_FIRST` and `WALK_SEEDS` choose other seeds. A shorter run need not meet everything.
+/// `WALK_PLANT` names a planted bug.
 #[test]
 #[ignore = "`make walk` runs it in an optimised build"]
 fn many_seeds_pass_and_every_command_is_accepted() {
@@ -120,6 +121,11 @@ fn many_seeds_pass_and_every_command_is_accepted() {
     let variable = |name| std::env::var(name).ok().filter(|it| !it.is_empty()).map(|it| it.parse().expect("a number"));
     let first = variable("WALK_FIRST").unwrap_or(0);
     let count = variable("WALK_SEEDS").unwrap_or(SEEDS);
+    #[cfg(feature = "planted")]
+    if let Some(name) = std::env::var("WALK_PLANT").ok().filter(|it| !it.is_empty()) {
+        use holdfast_ledger::planted::{Bug, plant};
+        plant(Some(*Bug::ALL.iter().find(|bug| bug.name() == name).expect("the name of a planted bug")));
+    }
     let (tally, failed) = walk_seeds(first..first + count);
 
     let path = concat!(env!("CARGO_TARGET_TMPDIR"), "/walk.txt");
