@@ -85,7 +85,7 @@ impl Call {
 }
 
 /// The codes of rejected orders that the ledger does not keep under their key, because the buyer may retry.
-const NOT_KEPT: [&str; 10] = [
+const NOT_KEPT: [&str; 11] = [
     "ticket_reserved",
     "too_many_locks",
     "all_held",
@@ -96,6 +96,7 @@ const NOT_KEPT: [&str; 10] = [
     "pass_required",
     "pass_has_order",
     "price_not_available",
+    "ticket_required",
 ];
 
 const UNAUTHORIZED: u16 = 401;

@@ -54,8 +54,8 @@ pub struct Market {
 /// What the clients of the venue tell each other.
 #[derive(Debug, Default)]
 pub struct Venue {
-    /// The show on sale, with its standing and its seated category.
-    pub on_sale: Option<(String, [String; 2])>,
+    /// The show on sale, with its categories.
+    pub on_sale: Option<(String, Vec<String>)>,
     /// The id and the token of the invitation that each address has not opened yet.
     pub invitations: BTreeMap<String, (String, String)>,
     /// The seats of that show which patrons have locked.

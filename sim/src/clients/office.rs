@@ -6,6 +6,16 @@ use serde_json::{Value, json};
 
 use super::wire::{SHOW_PRICE_MINOR, Wire, price};
 
+/// The code of the venue's discount.
+pub(super) const DISCOUNT_CODE: &str = "Friend";
+/// What the discount takes off a ticket, in minor units. All prices are whole dollars, so an order's event shows it.
+const DISCOUNT_MINOR: u64 = 101;
+
+/// Returns a locked price before the discount, or `None` if it has none.
+pub fn before_discount(price_minor: u64) -> Option<u64> {
+    Some(price_minor + DISCOUNT_MINOR).filter(|before_minor| before_minor.is_multiple_of(100))
+}
+
 /// A named price with its rules. No two prices of a category have the same amount, so an order's event identifies them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct RuledPrice {
@@ -43,6 +53,12 @@ pub enum Office {
         show: String,
         capacity: Option<u32>,
         prices: Vec<RuledPrice>,
+        /// The days of a festival on which it admits. `None` means all, and an add-on has none.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        days: Option<&'static [u32]>,
+    },
+    CreateDiscount {
+        limit: u32,
     },
     InviteStaff {
         email: String,
@@ -120,14 +136,25 @@ impl Office {
     pub(super) fn wire(&self) -> Wire {
         let (method, path, body, keyed) = match self {
             Office::PutProfile => ("PUT", "organisers/me".into(), json!({"name": "The Venue"}), false),
-            Office::CreatePricedCategory { show, capacity, prices } => {
+            Office::CreatePricedCategory { show, capacity, prices, days } => {
                 let (name, rate) = if capacity.is_some() { ("Standing", "7.7") } else { ("Seated", "19") };
                 let prices: Vec<Value> = prices.iter().map(RuledPrice::body).collect();
-                let body = json!({
+                let mut body = json!({
                     "name": name, "price": price(SHOW_PRICE_MINOR), "capacity": capacity, "taxRate": rate,
                     "prices": prices,
                 });
+                if let Some(days) = days {
+                    body["name"] = json!(format!("Days {days:?}"));
+                    body["days"] = json!(days);
+                }
                 ("POST", format!("shows/{show}/categories"), body, true)
+            }
+            Office::CreateDiscount { limit } => {
+                let body = json!({
+                    "name": "Friends", "amount": price(DISCOUNT_MINOR), "currency": "USD", "codes": [DISCOUNT_CODE],
+                    "limit": limit,
+                });
+                ("POST", "organisers/me/discounts".into(), body, true)
             }
             Office::InviteStaff { email } => {
                 ("POST", "organisers/me/staff".into(), json!({"email": email, "role": "manager"}), true)
@@ -172,7 +199,7 @@ impl Office {
     /// Returns the ids in the request.
     pub(super) fn names(&self) -> Vec<&str> {
         match self {
-            Office::PutProfile | Office::InviteStaff { .. } => Vec::new(),
+            Office::PutProfile | Office::CreateDiscount { .. } | Office::InviteStaff { .. } => Vec::new(),
             Office::CreatePricedCategory { show: id, .. }
             | Office::RemoveStaff { invitation: id }
             | Office::AcceptInvitation { invitation: id, .. }
@@ -198,6 +225,8 @@ impl Office {
             // It is rejected below the version with profiles.
             Office::PutProfile => &[200, 409],
             Office::CreatePricedCategory { .. } => &[201],
+            // Its code is taken from the second show on.
+            Office::CreateDiscount { .. } => &[201, 409],
             Office::InviteStaff { .. } => &[201, 409],
             Office::RemoveStaff { .. } => &[204, 404],
             Office::AcceptInvitation { .. } => &[200, 404, 409, 410],

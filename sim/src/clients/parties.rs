@@ -35,8 +35,8 @@ pub async fn compete(mut party: Client, pause_ms: u64) {
 async fn publish(party: &mut Client) -> Option<String> {
     let mut setup = ShowSetup::default();
     let (number, sale_ends, until) = (party.unique_number(), Some(time_after(SALE_MS)), elapsed() + SHOW_LASTS);
-    let show =
-        setup.step(party, Request::CreateShow { number, limit: 2 * CAPACITY, sale_starts: None, sale_ends }).await??;
+    let create = Request::CreateShow { number, limit: 2 * CAPACITY, sale_starts: None, sale_ends, capacity: None };
+    let show = setup.step(party, create).await??;
     let category =
         setup.step(party, Request::CreateCategory { show: show.clone(), capacity: Some(CAPACITY) }).await??;
     setup.step(party, Request::PublishShow { show: show.clone() }).await?;

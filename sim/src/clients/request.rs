@@ -91,6 +91,9 @@ pub enum Request {
         sale_starts: Option<String>,
         #[serde(skip_serializing_if = "Option::is_none")]
         sale_ends: Option<String>,
+        /// It makes the show a festival of several days, with at most this many standing tickets on each.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        capacity: Option<u32>,
     },
     /// A standing category has a capacity.
     CreateCategory {

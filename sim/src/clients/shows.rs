@@ -50,7 +50,10 @@ async fn publish(organiser: &mut Client, shows: &Shows) -> Option<OnSale> {
     let number = organiser.next_seat();
     let sale_starts = shows.room.as_ref().map(|room| room::time_after(room.opens_after_ms));
     let show = setup
-        .step(organiser, Request::CreateShow { number, limit: shows.limit, sale_starts, sale_ends: None })
+        .step(
+            organiser,
+            Request::CreateShow { number, limit: shows.limit, sale_starts, sale_ends: None, capacity: None },
+        )
         .await??;
     let category = |capacity| Request::CreateCategory { show: show.clone(), capacity };
     let standing = setup.step(organiser, category(Some(shows.standing))).await??;

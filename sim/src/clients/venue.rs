@@ -1,5 +1,6 @@
 //! The clients of a venue. Its owner publishes shows, and invites and removes clerks. The clerks issue, hold and refund
-//! at the box office, while patrons compete for limited prices on the web.
+//! at the box office, while patrons compete for limited prices, the days of a festival and a discount on
+//! the web.
 
 use std::time::Duration;
 
@@ -9,7 +10,7 @@ use serde_json::Value;
 
 use super::client::Client;
 use super::market::{any, recent};
-use super::office::{Issued, Office, Part, RuledPrice};
+use super::office::{DISCOUNT_CODE, Issued, Office, Part, RuledPrice};
 use super::request::Request;
 use super::room::now_ms;
 use super::setup::ShowSetup;
@@ -29,6 +30,8 @@ const CODE: &str = "Owl";
 const GIVEN_CODES: [Option<&str>; 4] = [Some(CODE), Some(" oWL "), Some("Lark"), None];
 const METHODS: [&str; 4] = ["cash", "cash", "terminal", "complimentary"];
 const ROWS: u32 = 2;
+/// The days of a festival's further categories. The last is an add-on.
+const DAY_TICKETS: [&[u32]; 4] = [&[1], &[2], &[2, 3], &[]];
 /// The limit for one buyer, which is never the reason for a rejection.
 const BUYER_LIMIT: u32 = 100;
 /// The mean pause of the owner between two actions, in milliseconds.
@@ -40,8 +43,10 @@ const REFUNDS_PERCENT: u32 = 30;
 const HELD_SEATS_PERCENT: u32 = 30;
 /// Percentage of the picked holds that a clerk releases.
 const RELEASES_PERCENT: u32 = 35;
-/// Percentage of a patron's orders that mix both categories.
+/// Percentage of a patron's orders that mix two categories.
 const MIXED_PERCENT: u32 = 25;
+/// Percentage of a patron's orders with the code of the discount, if there is one.
+const DISCOUNTED_PERCENT: u32 = 40;
 
 /// Publishes and cancels shows, and changes the staff, until closing. `clerks` are their addresses.
 pub async fn own(mut owner: Client, venue: BoxOffice, clerks: Vec<String>) {
@@ -54,6 +59,9 @@ pub async fn own(mut owner: Client, venue: BoxOffice, clerks: Vec<String>) {
         let end = elapsed() + Duration::from_millis(venue.show_ms);
         while elapsed() < end && !owner.is_closing() {
             staff.change(&mut owner).await;
+            if venue.festival_capacity > 0 {
+                owner.call(Request::ReadShow { show: show.clone() }).await;
+            }
             pause(&mut owner, OWNER_MS).await;
         }
         if owner.rng().random_range(0..100) < venue.cancel_percent {
@@ -108,21 +116,30 @@ async fn publish(owner: &mut Client, venue: &BoxOffice) -> Option<String> {
     let mut setup = ShowSetup::default();
     // A restore may have lost the profile.
     setup.step(owner, Request::Office(Office::PutProfile)).await?;
+    if venue.discount_limit > 0 {
+        // A restore may have lost the discount too. Otherwise only the first request succeeds.
+        owner.succeed(Request::Office(Office::CreateDiscount { limit: venue.discount_limit })).await;
+    }
     // The organiser of the other shows uses the multiples of the seats' distance.
     let number = owner.next_seat() + 1;
+    let capacity = Some(venue.festival_capacity).filter(|capacity| *capacity > 0);
     let show = setup
-        .step(owner, Request::CreateShow { number, limit: BUYER_LIMIT, sale_starts: None, sale_ends: None })
+        .step(owner, Request::CreateShow { number, limit: BUYER_LIMIT, sale_starts: None, sale_ends: None, capacity })
         .await??;
-    let category = |capacity| {
-        Request::Office(Office::CreatePricedCategory { show: show.clone(), capacity, prices: prices(venue) })
+    let category = |capacity, days| {
+        Request::Office(Office::CreatePricedCategory { show: show.clone(), capacity, prices: prices(venue), days })
     };
-    let standing = setup.step(owner, category(Some(venue.standing))).await??;
-    let seated = setup.step(owner, category(None)).await??;
+    let standing = setup.step(owner, category(Some(venue.standing), None)).await??;
+    let seated = setup.step(owner, category(None, None)).await??;
     let segments = plan(owner, ROWS);
     setup.step(owner, Request::AddSeats { show: show.clone(), category: seated.clone(), segments }).await?;
+    let mut categories = vec![standing, seated];
+    for days in DAY_TICKETS.into_iter().filter(|_| capacity.is_some()) {
+        categories.push(setup.step(owner, category(Some(venue.standing), Some(days))).await??);
+    }
     setup.step(owner, Request::PublishShow { show: show.clone() }).await?;
     let mut market = owner.market();
-    market.venue.on_sale = Some((show.clone(), [standing, seated]));
+    market.venue.on_sale = Some((show.clone(), categories));
     market.venue.locked_seats.clear();
     Some(show)
 }
@@ -222,10 +239,15 @@ pub async fn attend(mut patron: Client, work: Load, email: String) {
 async fn order(patron: &mut Client, work: &Load) -> Option<u16> {
     let (show, categories) = patron.market().venue.on_sale.clone()?;
     let mut parts: Vec<Part> = categories.iter().map(|category| part(patron, category)).collect();
-    if patron.rng().random_range(0..100) >= MIXED_PERCENT {
-        parts.remove(patron.rng().random_range(0..categories.len()));
+    let kept = if patron.rng().random_range(0..100) < MIXED_PERCENT { 2 } else { 1 };
+    while parts.len() > kept {
+        parts.remove(patron.rng().random_range(0..parts.len()));
     }
-    let code = any(patron.rng(), &GIVEN_CODES).flatten();
+    let has_discount = work.box_office.as_ref().is_some_and(|venue| venue.discount_limit > 0);
+    let code = match has_discount && patron.rng().random_ratio(DISCOUNTED_PERCENT, 100) {
+        true => Some(DISCOUNT_CODE),
+        false => any(patron.rng(), &GIVEN_CODES).flatten(),
+    };
     let (response, body) = patron.office(Office::PlaceParts { show: show.clone(), parts, code }).await?;
     if let (CREATED, Some(order)) = (response.status, response.id) {
         let seats = body["tickets"].as_array().into_iter().flatten().filter(|line| line["seat"] != Value::Null);

@@ -13,6 +13,9 @@ use crate::world::rpc::HttpResponse;
 pub(super) const SHOW_PRICE_MINOR: u64 = 2_500;
 /// The start of every show: long after any run, however clocks jump.
 const STARTS_AT: &str = "2030-06-01T19:00:00Z";
+/// The days of a festival, and its end on the last one.
+pub const FESTIVAL_DAYS: [u32; 3] = [1, 2, 3];
+const FESTIVAL_ENDS_AT: &str = "2030-06-03T21:00:00Z";
 
 /// The route and the body of a request.
 pub(super) struct Wire {
@@ -43,8 +46,8 @@ fn listed(listing: &Listing) -> Value {
     })
 }
 
-fn show(number: u64, limit: u32, sale_starts: Option<&str>, sale_ends: Option<&str>) -> Value {
-    json!({
+fn show(number: u64, limit: u32, sale_starts: Option<&str>, sale_ends: Option<&str>, capacity: Option<u32>) -> Value {
+    let mut body = json!({
         "name": format!("Concert {number}"),
         "venue": "New Hall",
         "timeZone": "Europe/Berlin",
@@ -53,7 +56,12 @@ fn show(number: u64, limit: u32, sale_starts: Option<&str>, sale_ends: Option<&s
         "saleStartsAt": sale_starts,
         "saleEndsAt": sale_ends,
         "ticketsPerBuyerMax": limit,
-    })
+    });
+    if let Some(capacity) = capacity {
+        body["capacity"] = json!(capacity);
+        body["endsAt"] = json!(FESTIVAL_ENDS_AT);
+    }
+    body
 }
 
 fn category(capacity: Option<u32>) -> Value {
@@ -127,10 +135,10 @@ impl Request {
             Request::MoveSeat { ticket, listing } => {
                 wire("PUT", format!("/api/tickets/{ticket}"), listed(listing), true)
             }
-            Request::CreateShow { number, limit, sale_starts, sale_ends } => wire(
+            Request::CreateShow { number, limit, sale_starts, sale_ends, capacity } => wire(
                 "POST",
                 "/api/shows".into(),
-                show(*number, *limit, sale_starts.as_deref(), sale_ends.as_deref()),
+                show(*number, *limit, sale_starts.as_deref(), sale_ends.as_deref(), *capacity),
                 true,
             ),
             Request::CreateCategory { show, capacity } => {

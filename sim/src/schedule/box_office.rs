@@ -4,6 +4,8 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use serde::{Deserialize, Serialize};
 
+use crate::random::sometimes;
+
 /// A venue with a profile and staff, which publishes one show after the other.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -24,6 +26,11 @@ pub struct BoxOffice {
     pub cancel_percent: u32,
     /// Percentage of a clerk's actions that hold tickets, or confirm or release a hold.
     pub holds_percent: u32,
+    /// Unless it is 0, each show is a festival of three days, with at most this many standing tickets on one day. It also
+    /// sells day tickets and an add-on, each up to `standing`.
+    pub festival_capacity: u32,
+    /// Unless it is 0, patrons also give the code of a discount, which has this limit over all shows.
+    pub discount_limit: u32,
 }
 
 impl Default for BoxOffice {
@@ -37,6 +44,8 @@ impl Default for BoxOffice {
             show_ms: 5_000,
             cancel_percent: 50,
             holds_percent: 0,
+            festival_capacity: 0,
+            discount_limit: 0,
         }
     }
 }
@@ -52,6 +61,8 @@ impl BoxOffice {
             show_ms: rng.random_range(4_000..9_000),
             cancel_percent: rng.random_range(20..80),
             holds_percent: rng.random_range(20..70),
+            festival_capacity: sometimes(rng, 0.3, 3..=8),
+            discount_limit: sometimes(rng, 0.5, 1..=4),
         }
     }
 
@@ -66,6 +77,8 @@ impl BoxOffice {
             ("show_ms", self.show_ms, 100..=3_600_000),
             ("cancel_percent", self.cancel_percent.into(), 0..=100),
             ("holds_percent", self.holds_percent.into(), 0..=100),
+            ("festival_capacity", self.festival_capacity.into(), 0..=10_000),
+            ("discount_limit", self.discount_limit.into(), 0..=10_000),
         ];
         super::check::out_of_range("box_office", ranges)
     }

@@ -1,4 +1,4 @@
-//! Checks of organised shows: capacity, stock, best available, limits and guests. They compare the responses with a
+//! Checks of organised shows: capacity, days, stock, best available, limits and guests. They compare the responses with a
 //! [model](model).
 
 mod model;
@@ -7,11 +7,12 @@ mod tests;
 
 use std::collections::BTreeSet;
 
-use model::{Category, Model, State};
+use model::{Category, Day, Model, State};
 
 use super::evidence::{Evidence, Stage, Subject};
 use super::inside::waiting_sizes;
 use crate::clients::history::{Call, CallResult};
+use crate::clients::office::Office;
 use crate::clients::request::Request;
 
 /// The rejections that mean that the stock cannot seat a party.
@@ -45,6 +46,41 @@ pub fn capacity(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
+/// Checks that the locked and sold standing tickets of no day exceed the capacity of its festival.
+pub fn days(evidence: &Evidence) -> Vec<String> {
+    let model = Model::of(evidence);
+    let mut wrong = Vec::new();
+    for (row, after) in model.events.iter().zip(&model.states[1..]) {
+        for day in &model.days {
+            let (Day { show, number, capacity, .. }, taken) = (day, day.taken(after));
+            if taken > *capacity {
+                wrong.push(format!("day {number} of show {show} has {taken} of {capacity} at index {}", row.index));
+            }
+        }
+    }
+    wrong
+}
+
+/// Returns whether a day of a festival was ever full.
+pub fn has_full_day(evidence: &Evidence) -> bool {
+    let is_festival = |call: &Call| matches!(call.request, Request::CreateShow { capacity: Some(_), .. });
+    evidence.calls.iter().any(is_festival) && {
+        let model = Model::of(evidence);
+        model.days.iter().any(|day| model.states.iter().any(|state| day.taken(state) >= day.capacity))
+    }
+}
+
+/// Returns the show, the category and the size of an order for one party.
+fn party(request: &Request) -> Option<(&str, Option<&str>, u32)> {
+    match request {
+        Request::PlaceBest { show, category, quantity } => Some((show, category.as_deref(), *quantity)),
+        Request::Office(Office::PlaceParts { show, parts, .. }) if parts.len() == 1 => {
+            Some((show, Some(&parts[0].category), parts[0].quantity))
+        }
+        _ => None,
+    }
+}
+
 /// Checks that a show reports its exact stock, and that nobody is rejected while the stock can seat their party. Stock
 /// that fits a waiting party is promised to that one.
 pub fn stock(evidence: &Evidence) -> Vec<String> {
@@ -60,15 +96,14 @@ pub fn stock(evidence: &Evidence) -> Vec<String> {
                 wrong.push(format!("category {id} reports {reported:?} at index {index}, and has {counted:?}"));
             }
         }
-        if let (Request::PlaceBest { show, category, quantity }, Some(code)) = (&call.request, response.code.as_deref())
-        {
-            let categories = model.candidates(show, category.as_deref());
+        if let (Some((show, category, quantity)), Some(code)) = (party(&call.request), response.code.as_deref()) {
+            let categories = model.candidates(show, category);
             let is_promised = |category: &Category, state: &State| {
                 let sizes = waiting.get(&(index, category.id.to_string()));
                 sizes.into_iter().flatten().any(|size| category.fits(state, *size as usize))
             };
             let fits = |state: &State| {
-                categories.iter().any(|it| it.fits(state, *quantity as usize) && !is_promised(it, state))
+                categories.iter().any(|it| it.fits(state, quantity as usize) && !is_promised(it, state))
             };
             if SHORTAGES.contains(&code) && states.iter().all(fits) {
                 wrong.push(format!("a party of {quantity} at show {show} got {code} at index {index}, and fits"));

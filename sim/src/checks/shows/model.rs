@@ -9,6 +9,7 @@ use crate::checks::trading;
 use crate::clients::history::Stock;
 use crate::clients::office::Office;
 use crate::clients::request::{Request, Segment};
+use crate::clients::wire::FESTIVAL_DAYS;
 
 /// A category of a show.
 pub struct Category<'a> {
@@ -18,6 +19,27 @@ pub struct Category<'a> {
     /// Each segment's rank and tickets, in the order of the plan.
     segments: Vec<(u32, Vec<&'a str>)>,
     tickets: BTreeSet<&'a str>,
+    /// The days that it names. `None` means all, and an add-on has none.
+    named_days: Option<&'a [u32]>,
+    /// The days of its festival against whose capacity it counts.
+    days: Vec<Day<'a>>,
+}
+
+/// A day of a festival.
+#[derive(Clone)]
+pub struct Day<'a> {
+    pub show: &'a str,
+    pub number: u32,
+    pub capacity: u64,
+    /// The standing tickets that admit on it.
+    tickets: BTreeSet<&'a str>,
+}
+
+impl Day<'_> {
+    /// Counts its locked and sold tickets.
+    pub fn taken(&self, state: &State) -> u64 {
+        state.stages(&self.tickets).into_iter().filter(|stage| *stage != Stage::Refunded).count() as u64
+    }
 }
 
 /// An order that has tickets of a show.
@@ -51,6 +73,14 @@ impl<'a> State<'a> {
             let kept = hold.tickets.iter().filter(move |ticket| !self.relisted.contains(&(*order, ticket.as_str())));
             kept.map(move |ticket| (ticket.as_str(), hold.user, self.stage_of(order, ticket)))
         })
+    }
+
+    /// Returns the stages of those of `tickets` that orders have taken from the stock.
+    fn stages(&self, tickets: &BTreeSet<&str>) -> Vec<Stage> {
+        let is_in_stock = |ticket: &str| {
+            tickets.contains(ticket) && !self.listings.contains(ticket) && !self.resold.contains_key(ticket)
+        };
+        self.lines().filter(|(ticket, ..)| is_in_stock(ticket)).map(|line| line.2).collect()
     }
 
     fn stage_of(&self, order: &'a str, ticket: &'a str) -> Stage {
@@ -96,11 +126,14 @@ impl<'a> State<'a> {
 }
 
 /// The shows of a run, and all states of their stock.
+#[derive(Default)]
 pub struct Model<'a> {
     /// The limit for one buyer, by show.
     pub limits: BTreeMap<&'a str, u64>,
     /// The categories of the shows whose creation the organiser has seen to its end.
     pub categories: Vec<Category<'a>>,
+    /// The days of all festivals.
+    pub days: Vec<Day<'a>>,
     /// The events that change the stock, in log order.
     pub events: Vec<&'a Row>,
     /// The state before each event, and after the last one.
@@ -109,9 +142,9 @@ pub struct Model<'a> {
 
 impl<'a> Model<'a> {
     pub fn of(evidence: &'a Evidence) -> Model<'a> {
-        let mut model =
-            Model { limits: BTreeMap::new(), categories: Vec::new(), events: Vec::new(), states: Vec::new() };
+        let mut model = Model::default();
         model.read_plans(evidence);
+        model.join_days();
         let (sales, mut state) = (trading::Model::of(evidence), State::default());
         model.states.push(state.clone());
         for row in &evidence.events.rows {
@@ -127,7 +160,13 @@ impl<'a> Model<'a> {
         let mut published = BTreeSet::new();
         for (call, response) in evidence.answered().filter(|(_, response)| response.status < 300) {
             match (&call.request, response.id.as_deref()) {
-                (Request::CreateShow { limit, .. }, Some(show)) => _ = self.limits.insert(show, u64::from(*limit)),
+                (Request::CreateShow { limit, capacity, .. }, Some(show)) => {
+                    self.limits.insert(show, u64::from(*limit));
+                    if let Some(capacity) = capacity.map(u64::from) {
+                        let day = |number| Day { show, number, capacity, tickets: BTreeSet::new() };
+                        self.days.extend(FESTIVAL_DAYS.map(day));
+                    }
+                }
                 (
                     Request::CreateCategory { show, capacity }
                     | Request::Office(Office::CreatePricedCategory { show, capacity, .. }),
@@ -136,7 +175,12 @@ impl<'a> Model<'a> {
                     let own = evidence.shows.tickets.iter().filter(|(_, ticket)| ticket.category == id);
                     let tickets = own.map(|(ticket, _)| ticket.as_str()).collect();
                     let is_standing = capacity.is_some();
-                    self.categories.push(Category { id, show, is_standing, segments: Vec::new(), tickets });
+                    let named_days = match &call.request {
+                        Request::Office(Office::CreatePricedCategory { days, .. }) => *days,
+                        _ => None,
+                    };
+                    let (segments, days) = Default::default();
+                    self.categories.push(Category { id, show, is_standing, segments, tickets, named_days, days });
                 }
                 (Request::AddSeats { category, segments, .. }, _) => {
                     for seated in self.categories.iter_mut().filter(|seated| seated.id == category) {
@@ -148,6 +192,18 @@ impl<'a> Model<'a> {
             }
         }
         self.categories.retain(|category| published.contains(category.show));
+    }
+
+    /// Gives each day the tickets of its categories, and each category its days.
+    fn join_days(&mut self) {
+        for day in &mut self.days {
+            let is_counted = |it: &&mut Category| {
+                it.show == day.show && it.is_standing && it.named_days.is_none_or(|days| days.contains(&day.number))
+            };
+            let counted: Vec<_> = self.categories.iter_mut().filter(is_counted).collect();
+            day.tickets = counted.iter().flat_map(|category| category.tickets.iter().copied()).collect();
+            counted.into_iter().for_each(|category| category.days.push(day.clone()));
+        }
     }
 
     /// Returns the categories that a request tries, in order: the one that it names, or seats before standing tickets.
@@ -164,13 +220,15 @@ impl<'a> Model<'a> {
         &self.states[first..=self.events.partition_point(|row| row.index <= index)]
     }
 
-    /// Returns the number of a show's tickets that a user has locked or bought. A resale does not lower it.
+    /// Returns the number of a show's tickets that a user has locked or bought, without add-ons. A resale does not lower
+    /// it.
     pub fn held_by(&self, state: &State, show: &str, user: &str) -> u64 {
         let kept = state.lines().filter(|(_, buyer, stage)| *buyer == user && *stage != Stage::Refunded);
         let resold =
             state.resold.iter().filter(|(_, order)| state.orders.get(*order).is_some_and(|it| it.user == user));
         let own: BTreeSet<&str> = kept.map(|line| line.0).chain(resold.map(|(ticket, _)| *ticket)).collect();
-        let categories = self.candidates(show, None);
+        let mut categories = self.candidates(show, None);
+        categories.retain(|category| category.named_days.is_none_or(|days| !days.is_empty()));
         own.iter().filter(|ticket| categories.iter().any(|category| category.has(ticket))).count() as u64
     }
 }
@@ -196,14 +254,15 @@ impl<'a> Category<'a> {
     }
 
     /// Counts its tickets. A refunded seat is off sale until it is relisted. A refunded standing ticket leaves room.
+    /// No more are free than its fullest day has room for.
     pub fn stock(&self, state: &State) -> Stock {
-        let is_in_stock =
-            |ticket| self.has(ticket) && !state.listings.contains(ticket) && !state.resold.contains_key(ticket);
-        let stages: Vec<Stage> = state.lines().filter(|(ticket, ..)| is_in_stock(*ticket)).map(|line| line.2).collect();
+        let stages = state.stages(&self.tickets);
         let count = |wanted| stages.iter().filter(|stage| **stage == wanted).count() as u64;
         let (locked, sold) = (count(Stage::Locked), count(Stage::Sold));
         let off_sale = if self.is_standing { 0 } else { count(Stage::Refunded) };
-        Stock { free: self.size(state).saturating_sub(locked + sold + off_sale), locked, sold }
+        let own_free = self.size(state).saturating_sub(locked + sold + off_sale);
+        let free = self.days.iter().map(|day| day.capacity.saturating_sub(day.taken(state))).fold(own_free, u64::min);
+        Stock { free, locked, sold }
     }
 
     /// Returns whether a party of this size gets tickets, side by side if they have seats.

@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use crate::checks::CHECKS;
 use crate::checks::evidence::{Evidence, ListingEnd, Row, ShowTicket, Stage, Subject};
 use crate::clients::history::{CallResult, Stock};
+use crate::clients::office::Office;
 use crate::clients::request::{Listing, Place, Request, Segment};
 use crate::clients::tests::{answer, call};
 
-const OF_SHOWS: [&str; 8] =
-    ["migration", "seats", "seen seats", "capacity", "stock", "best available", "buyer limit", "guests"];
+const OF_SHOWS: [&str; 9] =
+    ["migration", "seats", "seen seats", "capacity", "days", "stock", "best available", "buyer limit", "guests"];
 
 /// A run with a show that has a limit of 4, two standing tickets, and the seats `a1` to `a3` and `b1` to `b7`. Row `a`
 /// has the better rank.
@@ -17,6 +18,24 @@ struct Run(Evidence);
 
 impl Run {
     fn new() -> Run {
+        Run::sharing(None)
+    }
+
+    /// The same as a festival with room for two, which also has the tickets `d1` and `d2` for those days, and the add-on
+    /// `extra`. Each of these has a category of its name.
+    fn festival() -> Run {
+        let mut run = Run::sharing(Some(2));
+        for (id, days) in [("d1", &[1][..]), ("d2", &[2]), ("extra", &[])] {
+            run.0.shows.tickets.insert(id.into(), ShowTicket { show: "show".into(), category: id.into(), seat: None });
+            let (show, prices) = ("show".into(), Vec::new());
+            let create = Office::CreatePricedCategory { show, capacity: Some(1), prices, days: Some(days) };
+            run.respond(Request::Office(create), 201, id);
+            run = run.event(id, Subject::Category { capacity: 1 });
+        }
+        run
+    }
+
+    fn sharing(capacity: Option<u32>) -> Run {
         let mut run = Run(Evidence::default());
         run.0.shows.migrated_index = Some(0);
         let labels = |last: u32| (1..=last).map(|seat| seat.to_string()).collect();
@@ -38,7 +57,11 @@ impl Run {
         }
         let show = || "show".to_string();
         run.respond(Request::BeginGuest, 201, "ann");
-        run.respond(Request::CreateShow { number: 1, limit: 4, sale_starts: None, sale_ends: None }, 201, "show");
+        run.respond(
+            Request::CreateShow { number: 1, limit: 4, sale_starts: None, sale_ends: None, capacity },
+            201,
+            "show",
+        );
         run.respond(Request::CreateCategory { show: show(), capacity: Some(2) }, 201, "standing");
         run.respond(Request::CreateCategory { show: show(), capacity: None }, 201, "seated");
         run.respond(Request::AddSeats { show: show(), category: "seated".into(), segments }, 200, "");
@@ -135,6 +158,16 @@ fn a_refunded_seat_is_free_once_it_is_relisted() {
     assert_eq!(refunded().reject(party("seated", 4), "no_adjacent_seats").failing(), NONE);
     let relisted = refunded().event("b4", Subject::FreeTicket);
     assert_eq!(relisted.reject(party("seated", 4), "no_adjacent_seats").failing(), ["stock"]);
+}
+
+#[test]
+fn a_day_beyond_its_capacity_is_seen() {
+    let full = || Run::festival().order("o", &["s1", "d2", "extra", "a1"], Stage::Sold);
+    assert_eq!(full().order("first day", &["d1"], Stage::Refunded).failing(), NONE);
+    assert_eq!(Run::festival().order("o", &["s1", "d1", "d2", "a1", "extra"], Stage::Locked).failing(), NONE);
+    assert_eq!(full().order("late", &["s2"], Stage::Locked).failing(), ["days"]);
+    assert_eq!(full().reject(party("standing", 1), "sold_out").failing(), NONE);
+    assert_eq!(full().reject(party("d1", 1), "sold_out").failing(), ["stock"]);
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! Checks of a venue: the rules of its prices, its box office, its holds, its receipts and its staff. That the box office
-//! and the web together never sell a seat twice is part of the check `capacity`.
+//! Checks of a venue: the rules of its prices and its discount, its box office, its holds, its receipts and its staff.
+//! That the box office and the web together never sell a seat twice is part of the check `capacity`.
 
 mod holds;
 mod prices;
@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_ledger::entities::RefundChannel;
 pub(super) use holds::holds;
-pub(super) use prices::prices;
+pub(super) use prices::{discounts, has_used_up_code, prices};
 
 use super::evidence::{Evidence, Receipt, Stage, Subject};
 use super::lineages::index_of;

@@ -2,7 +2,7 @@
 
 use holdfast_ledger::entities::RefundChannel;
 
-use super::{box_office, holds, payouts, prices, receipts, staff};
+use super::{box_office, discounts, holds, payouts, prices, receipts, staff};
 use crate::checks::evidence::{Cause, Evidence, OrderEnd, Receipt, Refund, Row, ShowTicket, Stage, Subject};
 use crate::clients::history::CallResult;
 use crate::clients::office::{Issued, Office, RuledPrice};
@@ -32,7 +32,7 @@ impl Run {
         let mut run = Run(Evidence::default());
         run.0.calls.push(call(1, Request::SignUp { email: String::new() }, (0, 0), answer(201, 1, USER)));
         run.respond(
-            Office::CreatePricedCategory { show: "show".into(), capacity: Some(9), prices },
+            Office::CreatePricedCategory { show: "show".into(), capacity: Some(9), prices, days: None },
             answer(201, 2, "floor"),
         )
     }
@@ -138,6 +138,17 @@ fn a_price_beyond_its_limit_period_or_code_is_seen() {
         let run = Run::new().order(5, FANS_MINOR, Stage::Locked, 10).respond(order, answer(201, 5, &id(5)));
         assert_eq!(prices(&run.0).len(), findings, "{code:?}");
     }
+}
+
+#[test]
+fn a_discount_beyond_its_limit_is_seen() {
+    let offered = || Run::new().respond(Office::CreateDiscount { limit: 1 }, answer(201, 3, "discount"));
+    let used = || offered().order(5, 1_399, Stage::Locked, 10);
+    let taken_over = || used().order(5, 1_399, Stage::Released, 20).order(6, 2_399, Stage::Locked, 30);
+    assert_eq!(discounts(&taken_over().order(7, 2_500, Stage::Locked, 40).0), [""; 0]);
+    assert_eq!(discounts(&used().order(6, 2_399, Stage::Locked, 30).0).len(), 1);
+    assert_eq!(discounts(&taken_over().order(5, 1_399, Stage::Sold, 40).0).len(), 1, "a late payment");
+    assert_eq!(prices(&used().order(6, EARLY_MINOR, Stage::Locked, 30).0).len(), 1, "it is still an early bird");
 }
 
 #[test]

@@ -45,6 +45,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Desk, failing_refunds),
     (Group::Desk, lost_charges),
     (Group::Typed, full_show),
+    (Group::Typed, festival),
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -214,6 +215,25 @@ fn limited_prices(rng: &mut SmallRng, schedule: &mut Schedule) {
     let venue = BoxOffice { patrons, clerks: 0, standing: 40, price_limit, show_ms: 8_000, ..BoxOffice::default() };
     schedule.workload.box_office = Some(venue);
     pay_late(rng, schedule);
+}
+
+/// Days fill and a discount's code is used up, while locks end and payments come late.
+fn festival(rng: &mut SmallRng, schedule: &mut Schedule) {
+    hurry(rng, &mut schedule.workload);
+    schedule.workload.box_office = Some(BoxOffice {
+        patrons: rng.random_range(3..=5),
+        issue_ms: rng.random_range(150..=400),
+        standing: rng.random_range(3..=8),
+        price_limit: 8,
+        show_ms: rng.random_range(2_500..=5_000),
+        festival_capacity: rng.random_range(3..=6),
+        discount_limit: rng.random_range(1..=4),
+        ..BoxOffice::draw(rng)
+    });
+    match rng.random() {
+        true => pay_late(rng, schedule),
+        false => schedule.workload.cancelled_percent = 40,
+    }
 }
 
 fn payouts(rng: &mut SmallRng, schedule: &mut Schedule) {

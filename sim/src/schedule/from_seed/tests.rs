@@ -36,12 +36,14 @@ fn the_clock_of_a_lone_node_never_jumps() {
 #[test]
 fn each_feature_is_on_in_some_seeds_and_off_in_others() {
     type Has = fn(&Schedule) -> bool;
-    let features: [(&str, Has); 13] = [
+    let features: [(&str, Has); 15] = [
         ("shows", |it| it.workload.shows.is_some()),
         ("room", |it| it.workload.shows.as_ref().is_some_and(|shows| shows.room.is_some())),
         ("trading", |it| it.workload.trading.is_some()),
         ("mishaps", |it| it.workload.trading.as_ref().is_some_and(|trading| trading.mishap_ms > 0)),
         ("box office", |it| it.workload.box_office.is_some()),
+        ("festival", |it| it.workload.box_office.as_ref().is_some_and(|venue| venue.festival_capacity > 0)),
+        ("discount", |it| it.workload.box_office.as_ref().is_some_and(|venue| venue.discount_limit > 0)),
         ("errands", |it| it.workload.errands.is_some()),
         ("after sale", |it| it.workload.after_sale_ms > 0),
         ("migration", |it| it.cluster.version == Some(FOUNDING_VERSION_MIN)),
