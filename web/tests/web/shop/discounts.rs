@@ -176,7 +176,7 @@ async fn the_checkout_takes_a_code_for_the_same_tickets() {
     assert_eq!(show.stock().await[1], 3);
 
     let order = show.order(&client, json!({"quantity": 1, "categoryId": pass, "replace": true})).await.is(201).id();
-    show.send("PATCH", &format!("/categories/{pass}"), json!({"price": 45})).await.is(200);
+    show.send("PUT", &format!("/categories/{pass}"), json!({"name": "Pass", "price": 45, "capacity": 9})).await.is(200);
     enter(&order, "owl").await.has("so the code cannot be added").has("Pay $40.00");
 }
 
