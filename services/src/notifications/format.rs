@@ -1,7 +1,5 @@
 //! Formats times, amounts and tickets for emails.
 
-use std::ops::Range;
-
 use holdfast_events::wire::{Price, Time};
 use holdfast_intake::display;
 use holdfast_intake::moment::{Shown, Zone};
@@ -54,7 +52,8 @@ impl Details {
     }
 
     /// Returns the time from the first to the last day that it names. It is empty for an add-on.
-    pub(super) fn days_ms(&self) -> Option<Range<u64>> {
+    #[cfg(not(madsim))]
+    pub(super) fn days_ms(&self) -> Option<std::ops::Range<u64>> {
         let Some((first, last)) = self.day_times.first().zip(self.day_times.last()) else {
             return self.is_add_on().then_some(0..0);
         };
