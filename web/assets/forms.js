@@ -168,5 +168,6 @@ export function sayPrice(event) {
 export function tickAddOns({ target }) {
   if (!(target instanceof HTMLInputElement) || !target.matches("[name=ticket]:not([data-add-on])")) return;
   if (target.form?.querySelector("[name=ticket]:not([data-add-on], :checked)")) return;
-  for (const addOn of target.form?.querySelectorAll("input[data-add-on]") ?? []) Object.assign(addOn, { checked: true });
+  // A click also updates the form's total.
+  for (const addOn of target.form?.querySelectorAll("input[data-add-on]:not(:checked)") ?? []) /** @type {HTMLElement} */ (addOn).click();
 }

@@ -33,7 +33,7 @@ const day = (time) => atVenue(time, DAY);
  * Names the days on which a ticket admits; empty unless it names some.
  * @param {Ticket} [ticket]
  */
-function namedDays(ticket) {
+export function namedDays(ticket) {
   const days = (door()?.dayTimes ?? []).filter(({ number }) => ticket?.days?.includes(number));
   return days.map(({ date }) => new Date(date).toLocaleString(document.documentElement.lang, { ...DAY, timeZone: "UTC" })).join(" · ");
 }

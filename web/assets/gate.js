@@ -4,7 +4,7 @@
 
 import { hasCamera, readCodes } from "./camera.js";
 import { barcodeHash, readCode } from "./gate-codes.js";
-import { allowSound, clock, dismiss, place, price, screenOf, show } from "./gate-result.js";
+import { allowSound, clock, dismiss, namedDays, place, price, screenOf, show } from "./gate-result.js";
 import { canWorkOffline, dayNumber, door, list, listed, newId, openList, record, saveDoor, unsent } from "./gate-store.js";
 import { connection, fetchPage, prepareForOffline, readDoor, request, SCAN_TIMEOUT_MS, upload } from "./gate-sync.js";
 import { t } from "./texts.js";
@@ -229,7 +229,7 @@ async function lookUp(search) {
   const rows = tickets.slice(0, FOUND_MAX).map((ticket) => {
     const { ticketId, orderId, issue } = ticket;
     const action = isUsed(listed(ticketId)) ? t("already-in") : t("let-in");
-    const textContent = `${action}: ${[ticket.name, place(ticket), price(ticket)].filter(Boolean).join(" · ")}`;
+    const textContent = `${action}: ${[ticket.name, place(ticket), namedDays(ticket), price(ticket)].filter(Boolean).join(" · ")}`;
     const button = Object.assign(document.createElement("button"), { className: "button plain wide", textContent });
     button.addEventListener("click", () => enqueue({ shown: { ticketId, orderId, issue } }));
     const row = document.createElement("p");

@@ -140,6 +140,11 @@ impl ShowNotes {
         self
     }
 
+    /// Leaves out the doors and the end of the whole show, which a ticket for some of its days does not cover.
+    pub fn of_day_ticket(self) -> ShowNotes {
+        ShowNotes { doors: String::new(), ..self }
+    }
+
     pub fn lines(&self) -> Vec<String> {
         let lines = [&self.doors, &self.seller, &self.refund_rule].into_iter().flat_map(|text| text.lines());
         lines.filter(|line| !line.is_empty()).map(String::from).collect()

@@ -1245,7 +1245,7 @@ door-works-offline-too-list =
     }
 door-loading-the-list = Liste wird geladen …
 not-undone = Nicht rückgängig gemacht
-door-another-event-no-longer = Es gilt für eine andere Veranstaltung, ist ungültig oder neuer als die Liste. Das klärt nur ein Scan mit Netz.
+door-another-event-no-longer = Es gilt für eine andere Veranstaltung oder einen anderen Eingang, ist ungültig oder neuer als die Liste. Das klärt nur ein Scan mit Netz.
 door-not-on-the-list = Nicht auf der Liste
 not-checked = Nicht geprüft
 no-response = Keine Antwort

@@ -1238,7 +1238,7 @@ door-works-offline-too-list =
     }
 door-loading-the-list = Loading the list…
 not-undone = Not undone
-door-another-event-no-longer = It is for another event, is no longer valid, or is newer than the list. Only a scan with a network can tell.
+door-another-event-no-longer = It is for another event or gate, is no longer valid, or is newer than the list. Only a scan with a network can tell.
 door-not-on-the-list = Not on the list
 not-checked = Not checked
 no-response = No response

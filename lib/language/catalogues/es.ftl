@@ -1249,7 +1249,7 @@ door-works-offline-too-list =
     }
 door-loading-the-list = Cargando la lista…
 not-undone = No se ha deshecho
-door-another-event-no-longer = Es para otro evento, ya no es válida o es posterior a la lista. Solo se puede saber con conexión.
+door-another-event-no-longer = Es para otro evento u otra puerta, ya no es válida o es posterior a la lista. Solo se puede saber con conexión.
 door-not-on-the-list = No está en la lista
 not-checked = Sin comprobar
 no-response = Sin respuesta

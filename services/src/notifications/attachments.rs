@@ -65,7 +65,10 @@ impl Attachments {
 fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
     let venue = details.venue.clone().unwrap_or_default();
     match details.show_id.and_then(|id| content.shows.get(&id)) {
-        Some(show) => (show.with_city(&venue), show.notes(content.time_ms)),
+        Some(show) => {
+            let notes = show.notes(content.time_ms);
+            (show.with_city(&venue), if details.named_days().is_some() { notes.of_day_ticket() } else { notes })
+        }
         None => (venue, ShowNotes::default()),
     }
 }

@@ -1,5 +1,7 @@
 //! The tickets that a visitor holds, grouped by show.
 
+use std::collections::BTreeMap;
+
 use holdfast_api::model::held::HeldView;
 use holdfast_api::model::shows::PicturePaths;
 use holdfast_intake::display;
@@ -115,6 +117,16 @@ impl Group {
 
     pub fn first(&self) -> &Held {
         &self.tickets[0]
+    }
+
+    /// Returns the show's start, or the days of the tickets if each names some. Add-ons do not count.
+    pub fn when(&self) -> Option<VenueTime> {
+        let tickets = || self.tickets.iter().map(|ticket| &ticket.seat).filter(|seat| !seat.admits.is_add_on());
+        let mut seat = self.first().seat.clone();
+        let has_all_days = tickets().any(|seat| seat.admits.day_times.is_empty());
+        let days = tickets().filter(|_| !has_all_days).flat_map(|seat| &seat.admits.day_times);
+        seat.admits.day_times = BTreeMap::from_iter(days.map(|day| (day.number, day.clone()))).into_values().collect();
+        seat.when()
     }
 
     /// `2 tickets`

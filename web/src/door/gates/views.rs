@@ -89,6 +89,11 @@ impl Door {
         Some(self.time_and_gate(ticket.admitted_at.as_ref()?, ticket.gate.as_deref()))
     }
 
+    /// Returns the days that a ticket names; empty if it names none.
+    pub fn days_of(&self, ticket: &DoorTicket) -> String {
+        named_days_label(&self.day_times, ticket.seat.admits.days.as_deref().unwrap_or_default())
+    }
+
     /// Returns one page of one of the door's lists, and the cursor of the next.
     pub async fn page<T: for<'de> Deserialize<'de>>(
         &self,
@@ -252,8 +257,7 @@ impl Scanned {
 
     /// Returns the days of a ticket that is rejected because it names others.
     fn other_days(&self, door: &Door) -> Option<String> {
-        let days = self.ticket.as_ref()?.seat.admits.days.as_deref().filter(|_| self.reason == "other_day")?;
-        Some(named_days_label(&door.day_times, days)).filter(|days| !days.is_empty())
+        Some(door.days_of(self.ticket.as_ref()?)).filter(|days| self.reason == "other_day" && !days.is_empty())
     }
 
     pub fn heading(&self, door: &Door) -> String {

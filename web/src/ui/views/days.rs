@@ -42,12 +42,15 @@ impl Category {
 }
 
 impl Show {
+    pub fn has_day_tickets(&self) -> bool {
+        self.categories.iter().any(|category| category.days.is_some() && !category.is_add_on())
+    }
+
     /// Names the days on which a category admits. Empty for an add-on, and if no category names a day.
     pub fn days_label(&self, category: &Category) -> String {
-        let names_days = |other: &Category| other.days.is_some() && !other.is_add_on();
         match &category.days {
             Some(numbers) => named_days_label(&self.day_times, numbers),
-            None if !self.day_times.is_empty() && self.categories.iter().any(names_days) => t!("event-all-days").into(),
+            None if !self.day_times.is_empty() && self.has_day_tickets() => t!("event-all-days").into(),
             None => String::new(),
         }
     }

@@ -35,6 +35,11 @@ async fn an_organiser_sets_days_and_a_buyer_sees_them() {
     buyer.get(&public).await.is(200).has("Sold out").has(&workshop).has_not(&day);
     let wallet = public.replace("/shows", "/my/tickets");
     buyer.get(&wallet).await.is(200).has(">Sat 5 Jul<").has("Workshop · Add-on, no admission");
+    buyer.get("/my/tickets").await.is(200).has(">Sat 5 Jul<").has_not("Fri 4 Jul");
+    let pass = buyer.get(&wallet).await.html;
+    assert_eq!(pass.matches("Ends Sun 6 Jul").count(), 1, "only the add-on has the end of the whole show");
+    organiser.get(&format!("{manage}/guests")).await.is(200).has("<b>Sat 5 Jul</b>");
+    organiser.get(&format!("{manage}/edit")).await.is(200).has("Day tickets count from the start");
     let calendar = buyer.get(&format!("{wallet}/calendar.ics")).await.is(200);
     calendar.has("DTSTART:20310705T030000Z").has("DTEND:20310706T030000Z");
 }

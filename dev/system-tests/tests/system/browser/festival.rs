@@ -68,13 +68,19 @@ async fn sell_and_scan(device: Device) {
     browser.click("#pay").await;
     browser.css("#paid").await;
 
-    // The last ticket that is given back takes the add-on with it.
-    browser.click("#give-back summary").await;
-    let tick = "document.querySelector('#give-back [name=ticket]:not([data-add-on], :checked)').click(); \
-                return document.querySelector('#give-back [data-add-on]').checked";
-    for is_last in [false, false, true] {
-        assert_eq!(browser.run(tick).await, is_last);
+    // The last ticket that is given back takes the add-on with it, in the buyer's form and in the organiser's.
+    let order = browser.path().await;
+    let office = shop.signed_in(device, "seller@shop.example").await;
+    office.go(&format!("/sell/shows/{show}{order}")).await;
+    let tick = "const form = document.querySelector('[type=checkbox][data-add-on]').form; \
+                form.querySelector('[name=ticket]:not([data-add-on], :checked)').click(); \
+                return form.querySelector('[data-add-on]').checked";
+    for page in [&browser, &office] {
+        for is_last in [false, false, true] {
+            assert_eq!(page.run(tick).await, is_last);
+        }
     }
+    office.close().await;
     browser.go(&format!("/shows/{show}")).await;
     let sold_out = "return [...document.querySelectorAll('.offer')].filter((it) => it.innerText.includes('Sold out')) \
                     .map((it) => it.querySelector('strong').textContent).sort()";
