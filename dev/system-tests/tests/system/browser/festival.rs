@@ -24,6 +24,9 @@ async fn add_category(office: &Browser, show: &str, name: &str, choices: &[&str]
     for (label, text) in [("Name", name), ("Price", "0"), ("Number of tickets", "9")] {
         office.fill(label, text).await;
     }
+    if !office.has("details[open] > #days").await {
+        office.press("Day tickets and add-ons").await;
+    }
     for choice in choices {
         office.click(choice).await;
     }
