@@ -132,7 +132,7 @@ async fn late_money_gets_free_tickets_or_one_full_refund() {
     assert_eq!(shop.count("refund").await, 1);
     lucky.settled("captured").await;
     shop.assert_reconciled().await;
-    until("the buyer is told", async || mails_with("Your money arrived when") == 1).await;
+    until("the buyer is told", async || mails_with("This payment could no longer complete") == 1).await;
     assert_eq!(mails_with("You have paid nothing"), 0);
 }
 
