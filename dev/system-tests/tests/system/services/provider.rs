@@ -37,6 +37,9 @@ async fn the_sandbox_completes_no_order_of_a_cluster_with_stripe() {
     locked.settled("captured").await;
     assert_eq!(shop.charges(&locked.order).await, [("succeeded".to_string(), "20.00 USD".to_string())]);
 
+    // The relay is recorded a moment after the start, which a fast machine may not have reached.
+    let read = || shop.people.as_operator(ApiRequest::get("/api/operator/deployment"));
+    until("the relay is recorded", async || read().await.body["relaysEvents"] == true).await;
     shop.deployment.payments[0].stop();
     let back = ApiRequest::put("/api/operator/deployment", json!({ "provider": "sandbox" }));
     let deployment = shop.people.as_operator(back).await.expect(200, "the change").expect("changed");
