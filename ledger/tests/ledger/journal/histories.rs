@@ -193,6 +193,23 @@ fn an_upgrade_keeps_an_invented_refund_and_finishes_open_ones_once() {
     assert_eq!((charge.paid(), charge.bookings().len()), (vec![1_000, 4_000, 3_000], booked.len() + 1));
 }
 
+/// The provider's refund names no claim, so it is listed like one from the dashboard.
+#[test]
+fn a_refund_of_a_whole_order_that_is_pending_at_the_raise_to_7_is_booked_once() {
+    let mut charge = Charge::at(5, &[40]);
+    let (order, payment) = (charge.bought.order, charge.bought.payment);
+    charge.ledger.system(Command::RequestRefund { order }).unwrap();
+    charge.run(&[Dashboard { minor: 4_000, pending: true }]);
+    let raise = Command::RaiseVersion { to: 7, certificate: None };
+    for command in [Command::RecordRefundPending { payment }, raise, Command::Tick, Command::Tick] {
+        charge.ledger.system(command).unwrap();
+    }
+    assert!(charge.first(RefundStatus::Pending).unwrap().1.untagged);
+
+    charge.run(&[Arrive(0), Report]).upgrade().settle();
+    assert_eq!((charge.paid(), charge.open_amounts(), charge.booked_minor()), (vec![4_000], [0; 3], 0));
+}
+
 #[test]
 fn a_journal_rejects_a_result_without_an_amount() {
     let mut charge = Charge::new(&[40]);

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::command::{
-    Actor, ChargeReport, Command, ListedDispute, ListedRefund, RefundResult, Rejection, ReportedState,
+    Actor, ChargeReport, Command, ListedDispute, ListedRefund, RefundResult, Rejection, ReportedRefund, ReportedState,
     ReportedTransfer, Service,
 };
 use holdfast_ledger::entities::{
@@ -112,6 +112,11 @@ pub fn fail(world: &World, refund: &mut ListedRefund) {
     refund.failed_s = world.now_ms() / 1_000;
 }
 
+/// Returns a refund as version 7 takes it.
+pub fn reported(refund: &ListedRefund) -> ReportedRefund {
+    ReportedRefund { id: refund.id.clone(), amount_minor: refund.amount_minor, state: refund.state.clone() }
+}
+
 pub fn intent_of(id: PaymentId, payment: &Payment) -> String {
     payment.intent_id.clone().unwrap_or_else(|| format!("pi_{id}"))
 }
@@ -203,6 +208,12 @@ fn refund_without_journal(
 ) -> Command {
     let current = world.refunds_of(row.order).into_iter().find(|(_, it)| it.is_current());
     let is_pending = charge.refunds.iter().any(|it| it.state == ReportedState::Pending);
+    // A refund of a whole order names no claim at the provider, so the service finds no attempt of the claim there.
+    if is_pending && world.has(Feature::RefundRecords) && current.as_ref().is_some_and(|(_, it)| it.untagged) {
+        charge.end_pending(world, fails);
+        let refunds = charge.refunds.iter().filter(|it| it.request.is_none()).map(reported).collect();
+        return Command::RecordProviderRefunds { payment, version: row.version, refunds, disputed_minor: None };
+    }
     let result = if is_pending || fails {
         charge.end_pending(world, fails);
         if fails { RefundResult::Failed("lost_card".into()) } else { RefundResult::Done }

@@ -205,9 +205,7 @@ fn report_lost(w: &World, intent_id: String, charge: &mut Charge, rejected: Opti
     if w.has(Feature::Journal) && !w.one_in(3) {
         return Some((PAYMENTS, RecordLostMovements { intent_id, found, report: charge.report(rejected) }));
     }
-    let listed = charge.refunds.iter().cloned();
-    let refunds =
-        listed.map(|it| ReportedRefund { id: it.id, amount_minor: it.amount_minor, state: it.state }).collect();
+    let refunds = charge.refunds.iter().map(provider::reported).collect();
     let dispute = charge.dispute.as_ref().map(|it| it.status);
     let rejected = rejected.and_then(|it| Some((it.claim, it.failure?)));
     let report = Box::new(LostChargeReport { found, refunds, dispute, disputed_minor: 0, rejected });

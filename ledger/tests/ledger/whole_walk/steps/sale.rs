@@ -66,9 +66,12 @@ pub const SALE: Topic = Topic {
         }),
         step("RecordCaptured", 8, |w| serve(w, PaymentStep::Capture)),
         step("RecordVoided RecordLateMoney", 3, |w| serve(w, PaymentStep::Void)),
-        step("RecordMovements RecordRefundResult RecordRefunded RecordRefundPending RecordRefundFailed", 7, |w| {
-            serve(w, PaymentStep::Refund)
-        }),
+        step(
+            "RecordMovements RecordRefundResult RecordRefunded RecordRefundPending RecordRefundFailed \
+             RecordProviderRefunds",
+            7,
+            |w| serve(w, PaymentStep::Refund),
+        ),
         step("RetryUnfundedRefund", 2, |w| {
             let (payment, _) = w.payment(|it| provider::is_unfunded(w, it))?;
             Some((PAYMENTS, RetryUnfundedRefund { payment, tagged: none() }))
