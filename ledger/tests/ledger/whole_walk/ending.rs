@@ -14,7 +14,7 @@ use holdfast_ledger::version::{Feature, Versions};
 use super::checks::{Checked, check_raise, ensure};
 use super::frozen::Remainders;
 use super::provider::{self, PAYMENTS};
-use super::steps::none;
+use super::steps::{none, reconcile};
 use super::walk::Walk;
 use super::world::World;
 
@@ -63,7 +63,8 @@ impl Walk<'_> {
 }
 
 fn open_work(world: &World) -> Vec<(Actor, Command)> {
-    let mut commands = Vec::new();
+    // The refund of a lost resale can wait for the end of the reconciliation.
+    let mut commands = Vec::from_iter(reconcile(world));
     for (key, row) in world.rows::<Payment>(Table::Payments) {
         let payment = PaymentId(key.last());
         let command = match provider::serve(world, payment, &row, false) {

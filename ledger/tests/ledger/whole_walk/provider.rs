@@ -12,6 +12,8 @@ use holdfast_ledger::entities::{
     Dispute, LateMoney, Payment, PaymentStep, ProviderRequest, RefundHold, RefundReason, RefundStatus,
 };
 use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_ledger::outcome::{Refusal, Settled};
+use holdfast_ledger::query;
 use holdfast_ledger::version::{Feature, Version};
 
 use super::steps::none;
@@ -169,6 +171,15 @@ pub fn serve(world: &World, payment: PaymentId, row: &Payment, fails: bool) -> O
             }
         })?,
     })
+}
+
+/// Lets the service read a charge again if the ledger has rejected its report as a conflict.
+pub fn note_outcome(world: &World, command: &Command, settled: &Settled) {
+    if let (Command::RecordMovements { payment, .. }, Err(Refusal::PaymentConflict)) = (command, settled)
+        && let Some(row) = query::payment(&world.state, *payment).unwrap()
+    {
+        with_charge(world, *payment, &row, |charge| charge.has_news = true);
+    }
 }
 
 /// Returns the ledger's open request, unless the provider has it already.

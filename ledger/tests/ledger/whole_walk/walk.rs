@@ -14,6 +14,7 @@ use super::checks::{self, Checked, History};
 use super::failure::{Failure, Line};
 use super::frozen::is_frozen_fault;
 use super::plan::{Manner, Move, Plan};
+use super::provider;
 use super::tally::Tally;
 use super::world::{Dice, World};
 
@@ -147,6 +148,7 @@ impl<'a> Walk<'a> {
         let foreseen = query::early_refusal(&self.world.state, &batch.commands[0], now_ms).unwrap();
         let applied = self.world.state.apply(index, &batch).map_err(|error| error.to_string())?;
         for (line, outcome) in self.lines[first_line..].iter_mut().zip(&applied.outcomes) {
+            provider::note_outcome(&self.world, &line.submitted.command, &outcome.settled);
             line.settled = Some(outcome.settled.clone());
         }
         if let Some(refusal) = foreseen {

@@ -20,6 +20,7 @@ use super::plan::Topic;
 use super::world::World;
 
 pub use loose_tickets::LOOSE_TICKETS;
+pub use reports::reconcile;
 pub use sale::SALE;
 
 /// Every seed has the first topic.

@@ -190,7 +190,7 @@ fn restore(w: &World) -> Sent {
     Some((Actor::System, RaiseLineage { lineage: w.state.meta().lineage + 1 }))
 }
 
-fn reconcile(w: &World) -> Sent {
+pub fn reconcile(w: &World) -> Sent {
     w.state.deployment().unwrap().unreconciled_from?;
     Some((PAYMENTS, RecordReconciled { lineage: w.state.meta().lineage }))
 }
