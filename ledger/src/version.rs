@@ -293,6 +293,8 @@ features! {
     SortedBodies = 11,
     /// A lost charge that goes back gets a payment, through which its buyer learns of the refund.
     LostPayments = 11,
+    /// If a dispute that has ended its order is won after all, an operator also decides about the part that it had left.
+    DisputeRemainders = 11,
     /// All terms of a discount can be changed, and single codes added and ended.
     DiscountEdits = 11,
     /// A ticket that a code makes free at the standard price uses up no step, such as an early bird.

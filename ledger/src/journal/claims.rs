@@ -131,12 +131,7 @@ impl Bookkeeper<'_> {
         }
         let claims = &mut self.journal.repayments[at].claims;
         match claims.iter().find(|id| self.book.get(**id).is_some_and(|it| it.reason == RefundReason::Provider)) {
-            Some(id) => {
-                let all = [self.book.claim(*id).lines.clone(), lines].concat();
-                let sum = |ticket| all.iter().filter(|it| it.ticket == ticket).map(|it| it.amount_minor).sum();
-                let amounts: Vec<u64> = self.book.lines.iter().map(|line| sum(line.ticket)).collect();
-                self.book.claim(*id).lines = self.book.lines_of(&amounts);
-            }
+            Some(id) => self.book.extend_claim(*id, lines),
             None => {
                 let id = (self.mint)();
                 self.book.push(id, RefundReason::Provider, lines);
@@ -161,6 +156,14 @@ impl Bookkeeper<'_> {
 impl RefundBook {
     pub(super) fn claim(&mut self, id: RefundId) -> &mut OrderRefund {
         self.get_mut(id).expect("the caller has found the claim")
+    }
+
+    /// Adds parts of the price to a claim.
+    pub(super) fn extend_claim(&mut self, id: RefundId, lines: Vec<RefundLine>) {
+        let all = [self.claim(id).lines.clone(), lines].concat();
+        let sum = |ticket| all.iter().filter(|it| it.ticket == ticket).map(|it| it.amount_minor).sum();
+        let amounts: Vec<u64> = self.lines.iter().map(|line| sum(line.ticket)).collect();
+        self.claim(id).lines = self.lines_of(&amounts);
     }
 
     /// Returns a claim's amount for each line.

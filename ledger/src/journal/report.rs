@@ -225,6 +225,22 @@ impl Bookkeeper<'_> {
         }
     }
 
+    /// Reserves what a chargeback had left of the price, once it no longer counts as being about the whole charge. The
+    /// payer has lost all tickets to it, so an operator decides about that part too, unless they have withdrawn it.
+    pub fn reserve_remainder(&mut self) {
+        let withdrawals = self.book.refunds.iter().filter_map(|(_, it)| it.tagged.withdrawal.as_ref());
+        let remainder_minor = self.book.left_total().saturating_sub(withdrawals.map(|it| it.amount_minor).sum());
+        if remainder_minor == 0 {
+            return;
+        }
+        let lines = self.book.take(remainder_minor, &[Source::Left]);
+        let is_reversed = |it: &OrderRefund| it.failure.as_deref() == Some(WON_AFTER_ALL) && it.amount_minor() > 0;
+        match self.book.refunds.iter().find(|(_, it)| is_reversed(it)) {
+            Some((id, _)) => self.book.extend_claim(*id, lines),
+            None => self.book.push((self.mint)(), RefundReason::Provider, lines).fail(WON_AFTER_ALL),
+        }
+    }
+
     /// A rejected claim has failed, unless another request has a better chance.
     fn close_request(&mut self, rejection: &Rejection) {
         let is_rejected = |it: &&mut OrderRefund| (it.status, it.attempt) == (Requested, rejection.attempt);

@@ -48,6 +48,8 @@ pub(crate) fn run<S: Write>(
 
     let waits_for_balance = entry.has(Feature::PaymentMethods);
     let lists_repeats = entry.has(Feature::RepeatedRefunds);
+    let was_ended = stored.dispute == Some(Dispute::Lost) && refunding.order.status == OrderStatus::Refunded;
+    let reserves_remainder = was_ended && entry.has(Feature::DisputeRemainders);
     let mut payment = stored.clone();
     // A key that may not read disputes reports them as open, whatever was decided.
     let reopens = |status: &Dispute| (stored.dispute, *status) == (Some(Dispute::Lost), Dispute::Opened);
@@ -60,6 +62,9 @@ pub(crate) fn run<S: Write>(
     keeper.lists_repeats = lists_repeats;
     keeper.open(stored.intent_id.as_deref(), &report);
     keeper.enter(&report, has_tickets);
+    if reserves_remainder && !keeper.is_charged_back {
+        keeper.reserve_remainder();
+    }
     refunding.moved = keeper.moved;
     check_journal_room(journal)?;
 

@@ -161,6 +161,27 @@ fn an_operator_decides_about_a_dispute_that_is_won_after_all() {
     assert_eq!((refunded.paid(), refunded.open_amounts()), (vec![3_000], [0, 1_000, 0]));
 }
 
+/// The dispute leaves less than a tenth, so it ends the order.
+#[test]
+fn an_operator_also_decides_about_what_a_reversed_chargeback_had_left() {
+    let lost = [dashboard(1_000), Dispute(6_950, Lost), Report];
+    let won = [Dispute(6_950, Won), Report];
+    let mut charge = after(&[40, 40], &[&lost[..], &won].concat());
+    assert_eq!(charge.open_amounts(), [0, 7_000, 0]);
+    assert_eq!(charge.run(&[Retry]).settle().paid(), [1_000, 7_000], "one decision covers all of it");
+
+    // Once the refund has failed, the dispute is only about a part.
+    assert_eq!(after(&[40, 40], &[&lost[..], &[Fail(0)]].concat()).open_amounts(), [0, 1_050, 0]);
+
+    let withdrawn =
+        [RefundAmount(700), Send, PAID, Fail(0), Dispute(7_250, Lost), Report, Withdraw, Dispute(7_250, Won)];
+    assert_eq!(after(&[40, 40], &withdrawn).open_amounts(), [700, 7_300, 0]);
+
+    let mut old = Charge::at(10, &[40, 40]);
+    assert_eq!(old.run(&lost).run(&won).upgrade().settle().open_amounts(), [50, 6_950, 0]);
+    assert_eq!(old.run(&[RefundAll]).settle().open_amounts(), [0; 3]);
+}
+
 #[test]
 fn a_dashboard_refund_of_one_tickets_price_is_for_that_ticket() {
     let charge = after(&[50, 25], &[dashboard(2_500), Report, RefundTicket(1)]);

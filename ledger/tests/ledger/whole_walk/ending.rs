@@ -140,8 +140,9 @@ fn check_cancelled(world: &World, remainders: &Remainders) -> Checked {
         });
         let withdrawn = refunds.iter().filter_map(|(_, it)| Some(it.tagged.withdrawal.as_ref()?.amount_minor));
         let kept_minor = query::charge_account(&world.state, payment, &order).unwrap().map_or(0, |it| it.kept_minor);
+        let allowed_minor = kept.chain(withdrawn).chain(remainders.of_dispute(payment.order)).sum();
         ensure!(
-            kept_minor <= kept.chain(withdrawn).sum() || payment.dispute == Some(Dispute::Lost),
+            kept_minor <= allowed_minor || payment.dispute == Some(Dispute::Lost),
             "a cancelled show keeps a payer's money: {payment:?} with {refunds:?}"
         );
     }

@@ -4,8 +4,9 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Order, OrderRefund, RefundReason, Ticket};
+use holdfast_ledger::entities::{Dispute, Order, OrderRefund, OrderStatus, Payment, RefundReason, Ticket};
 use holdfast_ledger::id::{OrderId, RefundId, TicketId, UserId};
+use holdfast_ledger::query;
 use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::{Feature, Version};
 
@@ -57,19 +58,42 @@ pub fn counted_buyer(world: &World, order: &Order) -> UserId {
     named.filter(|_| has_tickets).unwrap_or(order.late_buyer())
 }
 
-/// The parts of prices that recovered refunds have left without a claim, below version 10.
+/// The parts of prices that recovered refunds have left without a claim below version 10, and reversed chargebacks
+/// below version 11.
 #[derive(Clone, Default)]
 pub struct Remainders {
     /// The refunds of that time. A recovered one has what it left of each of its tickets.
     refunds: BTreeMap<(OrderId, RefundId), Vec<(TicketId, u64)>>,
+    /// The orders that a lost dispute had ended after the last entry, each with what it had left of the price.
+    charged_back: BTreeMap<OrderId, u64>,
+    /// The same, for the disputes that no longer count as lost.
+    reversed: BTreeMap<OrderId, u64>,
 }
 
 impl Remainders {
-    /// Notes the new refunds of the last entry, which began at `version`.
+    /// Notes the remainders of the last entry, which began at `version`.
     pub fn learn(&mut self, world: &World, version: Version) {
-        if Feature::RecoveredRemainders.enabled(version) {
-            return;
+        if !Feature::RecoveredRemainders.enabled(version) {
+            self.learn_refunds(world);
         }
+        if !Feature::DisputeRemainders.enabled(version) {
+            self.learn_disputes(world);
+        }
+    }
+
+    fn learn_disputes(&mut self, world: &World) {
+        for (_, payment) in world.rows::<Payment>(Table::Payments).iter().filter(|(_, it)| it.dispute.is_some()) {
+            let (id, order) = (payment.order, world.order_of(payment.order));
+            if payment.dispute != Some(Dispute::Lost) {
+                self.reversed.extend(self.charged_back.remove_entry(&id));
+            } else if order.status == OrderStatus::Refunded {
+                let account = query::charge_account(&world.state, payment, &order).unwrap();
+                self.charged_back.extend(account.map(|it| (id, it.kept_minor)));
+            }
+        }
+    }
+
+    fn learn_refunds(&mut self, world: &World) {
         for (key, refund) in world.rows::<OrderRefund>(Table::Refunds) {
             let (order, id) = (OrderId(key.first()), RefundId(key.last()));
             self.refunds.entry((order, id)).or_insert_with(|| {
@@ -80,7 +104,12 @@ impl Remainders {
         }
     }
 
-    /// Returns the most that they can have left of a ticket's price.
+    /// Returns what a reversed chargeback has left of an order's price.
+    pub fn of_dispute(&self, order: OrderId) -> Option<u64> {
+        self.reversed.get(&order).copied()
+    }
+
+    /// Returns the most that recovered refunds can have left of a ticket's price.
     pub fn of(&self, order: OrderId, ticket: TicketId) -> u64 {
         let left = self.refunds.iter().filter(|((it, _), _)| *it == order).flat_map(|(_, left)| left);
         left.filter(|(it, _)| *it == ticket).map(|(_, minor)| *minor).max().unwrap_or(0)
