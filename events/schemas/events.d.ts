@@ -62,6 +62,16 @@ export interface TicketUpdated {
 
 /** A buyer locked tickets. */
 export interface OrderCreated {
+  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  bankTransfer?: {
+    payBy: string;
+    /** The creditor reference (ISO 11649) that the buyer gives their bank. */
+    reference: string;
+    /** The money that has arrived and bought nothing, until staff have repaid it. */
+    repaymentDue?: number;
+    /** Present if this event is a change of the transfer itself. */
+    step?: 'requested' | 'rescheduled' | 'overdue' | 'money_recorded' | 'repaid';
+  };
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
@@ -115,6 +125,16 @@ export interface OrderCreated {
 
 /** An order ended without a sale. Its tickets are free again. */
 export interface OrderCancelled {
+  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  bankTransfer?: {
+    payBy: string;
+    /** The creditor reference (ISO 11649) that the buyer gives their bank. */
+    reference: string;
+    /** The money that has arrived and bought nothing, until staff have repaid it. */
+    repaymentDue?: number;
+    /** Present if this event is a change of the transfer itself. */
+    step?: 'requested' | 'rescheduled' | 'overdue' | 'money_recorded' | 'repaid';
+  };
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
@@ -205,6 +225,16 @@ export interface PaymentCreated {
 
 /** An order changed: it has a new deadline or new codes, its payment has begun, or its buyer has asked for a refund. */
 export interface OrderUpdated {
+  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  bankTransfer?: {
+    payBy: string;
+    /** The creditor reference (ISO 11649) that the buyer gives their bank. */
+    reference: string;
+    /** The money that has arrived and bought nothing, until staff have repaid it. */
+    repaymentDue?: number;
+    /** Present if this event is a change of the transfer itself. */
+    step?: 'requested' | 'rescheduled' | 'overdue' | 'money_recorded' | 'repaid';
+  };
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
@@ -258,6 +288,16 @@ export interface OrderUpdated {
 
 /** An order was paid. Its tickets are sold. */
 export interface OrderCompleted {
+  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  bankTransfer?: {
+    payBy: string;
+    /** The creditor reference (ISO 11649) that the buyer gives their bank. */
+    reference: string;
+    /** The money that has arrived and bought nothing, until staff have repaid it. */
+    repaymentDue?: number;
+    /** Present if this event is a change of the transfer itself. */
+    step?: 'requested' | 'rescheduled' | 'overdue' | 'money_recorded' | 'repaid';
+  };
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
@@ -311,6 +351,16 @@ export interface OrderCompleted {
 
 /** An expired order is complete after all: a late payment found its tickets still free. */
 export interface OrderReinstated {
+  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  bankTransfer?: {
+    payBy: string;
+    /** The creditor reference (ISO 11649) that the buyer gives their bank. */
+    reference: string;
+    /** The money that has arrived and bought nothing, until staff have repaid it. */
+    repaymentDue?: number;
+    /** Present if this event is a change of the transfer itself. */
+    step?: 'requested' | 'rescheduled' | 'overdue' | 'money_recorded' | 'repaid';
+  };
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
@@ -438,7 +488,7 @@ export interface UserCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };
@@ -464,7 +514,7 @@ export interface UserUpdated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };
@@ -490,7 +540,7 @@ export interface UserBanned {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };
@@ -618,6 +668,16 @@ export interface LinePassed {
 
 /** Money of an order was returned: all of it, or a part while the order stays complete. */
 export interface OrderRefunded {
+  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  bankTransfer?: {
+    payBy: string;
+    /** The creditor reference (ISO 11649) that the buyer gives their bank. */
+    reference: string;
+    /** The money that has arrived and bought nothing, until staff have repaid it. */
+    repaymentDue?: number;
+    /** Present if this event is a change of the transfer itself. */
+    step?: 'requested' | 'rescheduled' | 'overdue' | 'money_recorded' | 'repaid';
+  };
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
@@ -681,7 +741,7 @@ export interface UserApiKeyCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1063,7 +1123,7 @@ export interface UserSalesSummarised {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1107,6 +1167,8 @@ export interface ShowCancelled {
 
 /** A payer or holder is told of a cancellation, a move, a message or a reminder. */
 export interface NoticeCreated {
+  /** Present and true if `orderId` is not paid yet, and awaits a bank transfer. Each such order has a notice of its own. Requires cluster version 11. */
+  awaitsBankTransfer?: boolean;
   /** Whether all orders behind the user's tickets cost nothing. */
   free: boolean;
   id: string;
@@ -1142,7 +1204,7 @@ export interface UserTicketsRequested {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1285,7 +1347,7 @@ export interface UserTicketsMoved {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1311,7 +1373,7 @@ export interface UserResaleOffered {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1327,6 +1389,16 @@ export interface UserResaleOffered {
 
 /** Staff have replaced tickets of a paid order with others, at the same prices. */
 export interface OrderExchanged {
+  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  bankTransfer?: {
+    payBy: string;
+    /** The creditor reference (ISO 11649) that the buyer gives their bank. */
+    reference: string;
+    /** The money that has arrived and bought nothing, until staff have repaid it. */
+    repaymentDue?: number;
+    /** Present if this event is a change of the transfer itself. */
+    step?: 'requested' | 'rescheduled' | 'overdue' | 'money_recorded' | 'repaid';
+  };
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
@@ -1378,7 +1450,7 @@ export interface OrderExchanged {
   version: number;
 }
 
-/** There is news about the user's payouts, or about tickets that a seller sends. */
+/** There is news about the user's payouts or bank account, or about tickets that a seller sends. */
 export interface UserNotified {
   banned: boolean;
   /** Tokens with a lower epoch are no longer valid. */
@@ -1390,7 +1462,7 @@ export interface UserNotified {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
     orderId?: string;
     payoutId?: string;
   };

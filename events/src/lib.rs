@@ -1,6 +1,7 @@
 //! Delivers committed changes to the ledger's subscribers: the wire format, the broker client, and a consumer library.
 
 pub mod backoff;
+pub mod bank_reference;
 pub mod banned;
 pub mod broker;
 pub mod consumer;

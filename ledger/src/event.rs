@@ -131,9 +131,19 @@ pub enum More {
         capacity: u32,
         more: Box<More>,
     },
+    /// The fields in `more`, for an order with a bank transfer. Since version 11 of the cluster, like the next.
+    BankTransfer {
+        pay_by_ms: u64,
+        due_minor: u64,
+        /// Present if the event reports a change of the transfer itself.
+        step: Option<crate::entities::BankStep>,
+        more: Box<More>,
+    },
+    /// The notice is for the buyer of an order that awaits a bank transfer.
+    UnpaidNotice,
 }
 
-/// What has happened to a user's payouts, or to a ticket that its seller sends.
+/// What has happened to a user's payouts or bank account, or to a ticket that its seller sends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum News {
     PayoutAccountCreated,
@@ -168,6 +178,8 @@ pub enum News {
         amount_minor: u64,
         currency: Currency,
     },
+    /// The account for bank transfers was set, changed or removed. Since version 11 of the cluster.
+    BankAccountChanged,
 }
 
 /// The refund that has changed an order, as it was then.

@@ -9,6 +9,7 @@
 //! node.
 
 pub mod card_amounts;
+pub mod check_digits;
 pub mod command;
 pub mod compat;
 pub mod entities;
@@ -33,6 +34,7 @@ pub mod version;
 
 mod answer_refusal;
 mod apply;
+mod bank_refusal;
 mod best_available;
 mod commands;
 mod discount_refusal;

@@ -85,6 +85,10 @@ pub const INVITATION_TTL_MS: u64 = 7 * 86_400_000;
 pub const ORGANISER_EMAILS_PER_DAY_MAX: u32 = 50;
 /// The length of an organiser's postal address, in characters.
 pub const POSTAL_ADDRESS_CHARS_MAX: usize = 500;
+/// The length of a bank account's holder, which a payment code (EPC069-12) limits.
+pub const ACCOUNT_HOLDER_CHARS_MAX: usize = 70;
+/// The most days that a show gives its buyers for a bank transfer.
+pub const DAYS_TO_PAY_MAX: u32 = 60;
 
 /// The webhooks of one organiser.
 pub const WEBHOOKS_PER_ORGANISER_MAX: usize = 3;

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 pub use crate::answer_refusal::AnswerRefusal;
+pub use crate::bank_refusal::{BankField, BankObstacle, BankRefusal};
 pub use crate::discount_refusal::DiscountRefusal;
 use crate::id::{
     ApiKeyId, CategoryId, OrderId, PaymentId, PlaceId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId,
@@ -639,6 +640,7 @@ pub enum Refusal {
     OtherGate {
         ticket: TicketId,
     },
+    Bank(BankRefusal),
 }
 
 impl From<Unavailable> for Refusal {

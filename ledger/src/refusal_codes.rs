@@ -2,8 +2,8 @@
 
 use crate::id::TicketId;
 use crate::outcome::{
-    AnswerRefusal, Bound, Closed, DiscountRefusal, Obstacle, OrganiserRefusal, PayoutRefusal, PriceRefusal, Refusal,
-    RoomRefusal, SegmentFault, TransferRefusal,
+    AnswerRefusal, BankRefusal, Bound, Closed, DiscountRefusal, Obstacle, OrganiserRefusal, PayoutRefusal,
+    PriceRefusal, Refusal, RoomRefusal, SegmentFault, TransferRefusal,
 };
 
 macro_rules! refusal_codes {
@@ -157,7 +157,7 @@ refusal_codes! {
     DisputeOpen => "dispute_open", "A disputed payment cannot be paid back in another way";
     RefundSent => "refund_sent", "Only a refund that is owed or has failed can be withdrawn";
     NothingToCorrect => "nothing_to_correct", "The order has no receipt, or no answer or name that its receipt prints";
-    NotOnInvoice => "not_on_invoice", "Only an order on invoice can be ended as not paid";
+    NotOnInvoice => "not_on_invoice", "Only an order on invoice, or a confirmed bank transfer, can be ended as not paid";
     RefundsOwed => "refunds_owed", "A seller cannot be erased while their buyers wait for refunds";
     RefundNotFailed => "refund_not_failed", "Only a failed refund can be paid in another way";
     NotOnSale { reason: Closed::Cancelled, .. }
@@ -306,6 +306,12 @@ refusal_codes! {
         "The show's required questions in `missing` have no answer";
     Answer(AnswerRefusal::Closed { .. }) => "answers_closed",
         "Transfers have ended, so only the organiser can change this answer";
-    StartInPast | Answer(_) | Discount(_) | Invalid { .. } | InvalidSegment { .. } | Organiser(OrganiserRefusal::InvalidProfile(_)) | Price(_) => "invalid",
+    Bank(BankRefusal::NotPermitted) => "bank_transfers_not_permitted",
+        "No operator has allowed the organiser to take bank transfers";
+    Bank(BankRefusal::NotAvailable(_)) => "bank_transfer_not_available",
+        "The order cannot be paid by bank transfer; see `reason`";
+    Bank(BankRefusal::Awaited) => "awaits_bank_transfer", "The order waits for a bank transfer";
+    Bank(BankRefusal::RepaymentDue) => "repayment_due", "Staff have recorded that the order's money goes back";
+    StartInPast | Bank(BankRefusal::Invalid(_)) | Answer(_) | Discount(_) | Invalid { .. } | InvalidSegment { .. } | Organiser(OrganiserRefusal::InvalidProfile(_)) | Price(_) => "invalid",
         "The value of `field` is missing, malformed or out of bounds";
 }

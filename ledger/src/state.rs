@@ -67,6 +67,8 @@ pub(crate) struct Fronts {
     pub has_payouts: bool,
     /// The first time at which the sweep has work on them.
     pub payout_ms: Option<u64>,
+    /// The first time at which an awaited bank transfer is overdue.
+    pub pay_by_ms: Option<u64>,
 }
 
 impl<S: Read> State<S> {
@@ -140,9 +142,9 @@ impl<S: Read> State<S> {
         [deadline_ms, offer_ms, resale_ms].into_iter().flatten().min()
     }
 
-    /// Like [`State::next_deadline_ms`], and includes the times of payouts and deliveries.
+    /// Like [`State::next_deadline_ms`], and includes the times of payouts, deliveries and bank transfers.
     pub fn next_tick_ms(&self) -> Option<u64> {
-        self.next_deadline_ms().into_iter().chain(self.fronts.payout_ms).min()
+        self.next_deadline_ms().into_iter().chain(self.fronts.payout_ms).chain(self.fronts.pay_by_ms).min()
     }
 
     /// Returns whether a `Tick` at the current ledger time would reclaim or drop something.
@@ -166,6 +168,7 @@ impl<S: Read> State<S> {
             || self.meta.shows.jobs_due > 0
             || self.reminder_is_due()
             || self.payouts_are_due()
+            || self.bank_transfer_is_overdue()
             || self.meta.shows.waiting_due > 0
     }
 }

@@ -303,6 +303,8 @@ features! {
     ReceiptCorrections = 11,
     /// Standing categories share a capacity, name their days, or are add-ons. Gates can name their categories.
     DayTickets = 11,
+    /// Buyers pay by a transfer to the bank account of an organiser.
+    BankTransfers = 11,
 }
 
 impl Feature {

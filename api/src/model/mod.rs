@@ -5,6 +5,7 @@
 //! build a body are next to its route. A member that a response may omit must be an `Option` or have `default`. A price
 //! cannot be parsed inside a flattened struct, because serde buffers those and a price is read from the raw text.
 
+pub mod bank_transfers;
 pub mod bookings;
 pub mod box_office;
 pub mod days;

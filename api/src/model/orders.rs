@@ -9,6 +9,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::bank_transfers::BankTransferView;
 use super::deliveries::DeliveryHoldName;
 use super::line_category::LineCategory;
 use super::refunds::{RefundRequestView, RefundView, TicketRefund};
@@ -193,6 +194,9 @@ pub struct OrderView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub hold: bool,
+    /// Present once a bank transfer was requested. While the order is `created`, it waits for that money.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bank_transfer: Option<BankTransferView>,
     /// The organiser's own id of the order, if they have given one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub external_id: Option<Cow<'a, str>>,

@@ -114,6 +114,12 @@ pub struct ShowView<'a> {
     /// The most standing tickets on each day, in all categories together.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub capacity: Option<u32>,
+    /// Present if buyers may pay by bank transfer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bank_transfer: Option<super::bank_transfers::BankTermsView>,
+    /// Present if no buyer can use `bankTransfer` at the moment. Omitted in lists.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bank_obstacle: Option<super::bank_transfers::BankObstacleName>,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     pub doors_at: Option<Rfc3339>,
@@ -260,6 +266,9 @@ pub struct CategoryView<'a> {
     /// If it shares the show's `capacity`: the tickets that would be free if all of the show's locks ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unsold: Option<u32>,
+    /// In a show with `bankTransfer`: how many more of its tickets may await one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bank_transfers_left: Option<u32>,
     pub locked: u32,
     pub sold: u32,
     /// The largest party that the available stock can seat together, at most 10.

@@ -4,6 +4,7 @@ use holdfast_ledger::id::OrderId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::bank_transfers::{BankOfferView, PaymentRequestView};
 use super::bookings::ReceiptView;
 use super::held::HeldView;
 use super::orders::OrderView;
@@ -51,6 +52,12 @@ pub struct WholeOrder<'a> {
     pub email: OrderEmail,
     /// The ways in which it can be paid. Give this list to Stripe's form as `allowedPaymentMethodTypes`.
     pub payment_methods: Vec<String>,
+    /// Present while it is unpaid and its show has terms for bank transfers, until one is requested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bank_offer: Option<BankOfferView>,
+    /// Present while it waits for a bank transfer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub payment_request: Option<PaymentRequestView>,
     /// The total in Stripe's units, which are not always the currency's minor units. Give it to Stripe's form as `amount`.
     pub card_amount: u64,
     /// The questions that it asks its buyer, with their answers.

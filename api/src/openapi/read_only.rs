@@ -13,16 +13,17 @@ const TICKET: &str = "categoryId createdAt currency dayTimes days detailsVersion
 /// The schema of a request, and its read-only fields.
 const READ_ONLY: &[(&str, &str)] = &[
     ("ApiKeyChange", "createdAt id name organiserId scopes token"),
+    ("BankAccountChange", "permitted"),
     ("BrandingChange", "accent logo sellers stripePublishableKey version"),
     (
         "BuyerEmail",
-        "awaitsCapture chargedBack createdAt currency exchanged expiresAt expiresInSeconds extensionsLeft externalId \
+        "awaitsCapture bankTransfer chargedBack createdAt currency exchanged expiresAt expiresInSeconds extensionsLeft externalId \
          fromWaitingList hold id imported issuedBy language mayBeCharged mayRefund method name paymentId reason \
          refundRequest refunded refunds serverTime status ticket tickets total userId version",
     ),
     (
         "CategoryChange",
-        "currentPrice discountedPrice ended free id keptDates largestGroup locked nextPrices seated sold unsold \
+        "bankTransfersLeft currentPrice discountedPrice ended free id keptDates largestGroup locked nextPrices seated sold unsold \
          version waiting",
     ),
     ("CorrectedEmail", ACCOUNT),
@@ -49,7 +50,7 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("ShopSettingsChange", "nodeFlags"),
     (
         "ShowDetails",
-        "acceptsCodes categories closed dayTimes discount free hiddenQuestions id keptDates kind locked lowestPrice moved \
+        "acceptsCodes bankObstacle categories closed dayTimes discount free hiddenQuestions id keptDates kind locked lowestPrice moved \
          organiserId otherDates own picture resaleOffers sections seller sold status successorId version waitingRoom",
     ),
     ("TicketChange", TICKET),

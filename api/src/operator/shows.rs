@@ -135,6 +135,10 @@ pub async fn set_policy(
 #[serde(rename_all = "camelCase")]
 pub struct OrganiserView {
     approved: bool,
+    /// Present and true if they may take bank transfers.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    bank_transfers: bool,
     /// Replaces the policy's limit on shows for this account.
     #[serde(skip_serializing_if = "Option::is_none")]
     shows_max: Option<u32>,
@@ -150,6 +154,11 @@ struct OrganiserBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = bool)]
     approved: Raw<'a>,
+    /// Whether they may take bank transfers. That money bypasses the shop's fee and its delay of payouts. Requires cluster
+    /// version 11.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<bool>)]
+    bank_transfers: Raw<'a>,
     /// Replaces the policy's limit on shows for this account.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<u32>)]
@@ -160,14 +169,17 @@ impl Members for OrganiserBody<'_> {
     const READ_ONLY: &'static [&'static str] = &["shows"];
 }
 
-fn organiser_of(state: &Ledger, user: UserId) -> Result<Option<Organiser>, StoreError> {
-    query::user(state, user)?.map(|_| query::organiser(state, user)).transpose()
+fn organiser_of(state: &Ledger, user: UserId) -> Result<Option<OrganiserView>, StoreError> {
+    if query::user(state, user)?.is_none() {
+        return Ok(None);
+    }
+    let Organiser { approved, shows_max, shows } = query::organiser(state, user)?;
+    Ok(Some(OrganiserView { approved, bank_transfers: state.bank_access(user)?.is_permitted, shows_max, shows }))
 }
 
-fn organiser_response(seen: Reading<Option<Organiser>>) -> Result<Response, ApiError> {
-    let found = seen.value.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index));
-    let Organiser { approved, shows_max, shows } = found?;
-    Ok(json(StatusCode::OK, &OrganiserView { approved, shows_max, shows }, seen.index))
+fn organiser_response(seen: Reading<Option<OrganiserView>>) -> Result<Response, ApiError> {
+    let view = seen.value.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index))?;
+    Ok(json(StatusCode::OK, &view, seen.index))
 }
 
 /// `GET /api/operator/users/:id/organiser`: returns whether an account is approved as an organiser, and its limit on
@@ -185,7 +197,8 @@ pub async fn organiser(
     organiser_response(app.read(Consistency::Linearizable, |state| organiser_of(state, user)).await?)
 }
 
-/// `PUT /api/operator/users/:id/organiser`: approves an organiser or ends the approval, and sets their limit on shows.
+/// `PUT /api/operator/users/:id/organiser`: approves an organiser or ends the approval, sets their limit on shows, and
+/// allows or forbids their bank transfers.
 #[utoipa::path(
     put, path = "/api/operator/users/{id}/organiser", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam, VersionParam), request_body = OrganiserBody,
@@ -202,8 +215,9 @@ pub async fn set_organiser(
     let (sent, mut errors) = (body.parse_known::<OrganiserBody>()?, FieldErrors::default());
     let approved = switch(sent.approved, "approved", &mut errors);
     let shows_max = changed(sent.shows_max, |raw| raw.and_then(|_| errors.number(raw, "showsMax", 0..=u32::MAX)));
-    let command =
-        change::command(&app, &caller, errors.settle(Some(Edit::Organiser { user, approved, shows_max }))?).await?;
+    let bank_transfers = switch(sent.bank_transfers, "bankTransfers", &mut errors);
+    let edit = errors.settle(Some(Edit::Organiser { user, approved, shows_max, bank_transfers }))?;
+    let command = change::command(&app, &caller, edit).await?;
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(organiser_response(app.read_own(done.index, |state| organiser_of(state, user)).await?)?, done.replayed))
 }

@@ -2,6 +2,7 @@
 
 pub mod admission;
 pub mod answers;
+mod bank_view;
 pub mod bookings;
 pub mod box_office;
 pub mod branding;

@@ -18,6 +18,7 @@ use holdfast_raft::node::Consistency;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::{App, Ledger};
+use crate::model::bank_transfers::BankAccountView;
 use crate::model::line_category::LineCategory;
 use crate::model::refunds::RefundRequestView;
 use crate::model::seat::SeatView;
@@ -68,6 +69,8 @@ pub struct OrderDetails {
     pub from_waiting_list: BTreeSet<OrderId>,
     /// Cancelled orders with a payment that is open, or has taken money.
     pub may_be_charged: BTreeSet<OrderId>,
+    /// The accounts to which awaited bank transfers go.
+    pub bank_accounts: BTreeMap<OrderId, BankAccountView>,
     /// The names of the buyers.
     pub names: BTreeMap<OrderId, String>,
     /// The names on tickets, each with the user who has given it.
@@ -94,6 +97,7 @@ impl OrderDetails {
             details.charged_back.extend(read.charged_back);
             details.from_waiting_list.extend(read.from_waiting_list);
             details.names.extend(read.names);
+            details.bank_accounts.extend(read.bank_accounts);
             details.holder_names.extend(read.holder_names);
             details.may_be_charged.extend(read.may_be_charged);
         }
@@ -139,6 +143,7 @@ impl OrderDetails {
                 if !order.shows.is_empty() && !order.is_hold() && query::is_from_waiting_list(state, *id)? {
                     details.from_waiting_list.insert(*id);
                 }
+                details.bank_accounts.extend(query::account_to_pay(state, order)?.map(|it| (*id, it.into())));
                 let changes = query::unseen_changes(state, &mut shows, *id, order)?.into_iter();
                 details.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
                 continue;
@@ -270,6 +275,9 @@ impl OrderDetails {
         }
         for back in self.money_back.values() {
             serde_json::to_writer(&mut shown, back).expect("our views have a JSON form");
+        }
+        for account in self.bank_accounts.values() {
+            serde_json::to_writer(&mut shown, account).expect("our views have a JSON form");
         }
         for admission in self.admissions.values() {
             let told = (admission.admitted_ms, &admission.gate);

@@ -180,7 +180,7 @@ pub fn routes() -> ApiRoutes {
         .takes_if_match()
         .errors(&["attempts_used_up email_required order_not_found payment_declined sale_suspended seller_banned"])
         .errors(&["answers_required payment_abandoned show_cancelled ticket_changed too_many_requests", ENDED_ORDERS])
-        .errors(&["payments_off"])
+        .errors(&["awaits_bank_transfer payments_off"])
         .original()
         .route(routes!(abandon), Need::Buy, Load::Exempt)
         .takes_if_match()

@@ -203,6 +203,7 @@ impl Audience<'_> {
             ended: show.is_after_days(category.days, self.now_ms).then_some(true),
             free: category.stock.free,
             unsold: category.share.map(|share| share.unsold),
+            bank_transfers_left: None,
             locked: category.stock.locked,
             sold: category.stock.sold,
             largest_group: category.largest_party(),

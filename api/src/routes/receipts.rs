@@ -43,8 +43,22 @@ pub fn routes() -> ApiRoutes {
 holdfast_events::same_variants!(BookingMethod => MethodView: Card, Cash, Terminal, Invoice, Complimentary, Free, Manual, External);
 
 /// Returns the net amount, the tax and the gross amount.
-fn amounts(gross_minor: u64, tax_minor: u64, currency: Currency) -> [Price; 3] {
+pub(super) fn amounts(gross_minor: u64, tax_minor: u64, currency: Currency) -> [Price; 3] {
     [gross_minor - tax_minor, tax_minor, gross_minor].map(|minor| Price::new(minor, currency))
+}
+
+pub(super) fn rates(booking: &Booking) -> Vec<RateView> {
+    let rates = booking.by_rate().into_iter().map(|(rate, (gross_minor, tax_minor))| {
+        let [net, tax, gross] = amounts(gross_minor, tax_minor, booking.currency);
+        RateView { tax_rate: rate.to_string(), net, tax, gross }
+    });
+    rates.collect()
+}
+
+impl From<Issuer> for IssuerView {
+    fn from(Issuer { name, legal_name, address, tax_number, tagged }: Issuer) -> IssuerView {
+        IssuerView { name, legal_name, address, tax_number, tax_note: tagged.tax_note }
+    }
 }
 
 fn seat(Sale { show, details, zone, .. }: Sale) -> SeatView<'static> {
@@ -86,7 +100,7 @@ impl BookingLineView {
     }
 }
 
-fn customer_lines(lines: Vec<CustomerLine>) -> Vec<CustomerLineView> {
+pub(super) fn customer_lines(lines: Vec<CustomerLine>) -> Vec<CustomerLineView> {
     lines.into_iter().map(|CustomerLine { label, value }| CustomerLineView { label, value }).collect()
 }
 
@@ -115,17 +129,6 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
         };
         let first = bookings.iter().find(|sale| sale.seller == booking.seller).and_then(|sale| sale.receipt);
         let seller = query::issuer(state, booking)?;
-        let issuer = |Issuer { name, legal_name, address, tax_number, tagged }| IssuerView {
-            name,
-            legal_name,
-            address,
-            tax_number,
-            tax_note: tagged.tax_note,
-        };
-        let rates = booking.by_rate().into_iter().map(|(rate, (gross_minor, tax_minor))| {
-            let [net, tax, gross] = amounts(gross_minor, tax_minor, booking.currency);
-            RateView { tax_rate: rate.to_string(), net, tax, gross }
-        });
         let [net, tax, gross] = amounts(booking.gross_minor(), booking.tax_minor(), booking.currency);
         let Customer { text, tagged } = query::receipt_customer(state, order, &row, booking)?.unwrap_or_default();
         views.push(ReceiptView {
@@ -139,7 +142,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             language: seller.as_ref().and_then(|it| it.tagged.language).map(Into::into),
             online: booking.method == BookingMethod::Card
                 && seller.as_ref().is_some_and(|it| it.tagged.says_online.is_some()),
-            seller: seller.map(issuer),
+            seller: seller.map(Into::into),
             method: booking.method.into(),
             cause,
             corrects: first.filter(|first| *first != number).map(|first| first.to_string()),
@@ -155,7 +158,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             net,
             tax,
             gross,
-            rates: rates.collect(),
+            rates: rates(booking),
             lines: BookingLineView::all_of(query::receipt_record(state, order, at, booking.clone())?),
         });
     }

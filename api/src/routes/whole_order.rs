@@ -19,6 +19,7 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};
+use crate::model::bank_transfers::{BankOfferView, PaymentRequestView};
 use crate::model::bookings::ReceiptView;
 use crate::model::orders::OrderView;
 use crate::model::payments::PaymentView;
@@ -67,6 +68,8 @@ async fn whole_order(
         receipts: parts.receipts?,
         email: parts.email,
         payment_methods: parts.methods.iter().map(|method| method.name().into()).collect(),
+        bank_offer: parts.bank_offer,
+        payment_request: parts.payment_request,
         card_amount: card_amounts::to_stripe(order.currency, order.total_minor()).unwrap_or(order.total_minor()),
         answers: parts.answers,
         pending_order_id: parts.pending_order,
@@ -87,6 +90,8 @@ struct Parts {
     receipts: Result<Vec<ReceiptView>, ApiError>,
     email: OrderEmail,
     methods: Vec<PaymentMethod>,
+    bank_offer: Option<BankOfferView>,
+    payment_request: Option<PaymentRequestView>,
     answers: Vec<AnswerView>,
     pending_order: Option<OrderId>,
 }
@@ -98,8 +103,11 @@ impl Parts {
             _ => None,
         };
         let details = OrderDetails::read(state, &[(id, order)])?;
+        let show = details.only_show().map_or(Ok(None), |show| Detailed::read(app, state, show, Some(caller)))?;
         Ok(Parts {
-            show: details.only_show().map_or(Ok(None), |show| Detailed::read(app, state, show, Some(caller)))?,
+            bank_offer: show.as_ref().map_or(Ok(None), |show| show.bank_offer(state, order))?,
+            payment_request: PaymentRequestView::read(state, id, order)?,
+            show,
             details,
             pending_order: pending_order(state, order)?,
             payment: match order.payments.last() {

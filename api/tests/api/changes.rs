@@ -39,6 +39,7 @@ const VOLATILE: &[&str] = &["serverTime", "updatedAt", "version"];
 pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
     let Person { mut client, id: own_id, .. } = Person::operator(world).await;
     let (mut other, mut guest) = (Person::at(&world.url).await, Client::anonymous(&world.url));
+    client.put(&format!("/api/operator/users/{own_id}/organiser"), json!({"bankTransfers": true})).await.is(200);
     let diet = json!({"id": "diet", "label": "Diet", "kind": "text", "per": "ticket"});
     let questions = Vec::from_iter(route.ends_with("/answers").then_some(diet));
     let mut show = Show::draft(&client, json!({"currency": "USD", "questions": questions})).await;
@@ -88,7 +89,7 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             json!({"approvalRequired": true, "showsPerOrganiserMax": 7, "sellers": "approved"})
         }
         "/api/operator/users/{id}/email" | "/api/orders/{id}/email" | "/api/shows/{id}/orders/{orderId}/email" => email,
-        "/api/operator/users/{id}/organiser" => json!({"approved": true, "showsMax": 7}),
+        "/api/operator/users/{id}/organiser" => json!({"approved": true, "showsMax": 7, "bankTransfers": true}),
         "/api/operator/users/{id}/roles" => json!({"roles": ["operator-read"]}),
         "/api/operator/webhooks/{id}" | "/api/organisers/me/webhooks/{id}" => {
             json!({"url": "https://ann:secret@example.org/", "eventTypes": ["order:completed"]})
@@ -97,6 +98,9 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "name": "Friends", "amount": 5, "currency": "USD", "limit": 2, "until": time(1), "categories": ["Floor"],
             "productionId": client.get(&show.path("")).await.body["productionId"],
         }),
+        "/api/organisers/me/bank-account" => {
+            json!({"holder": "Players", "iban": "DE89370400440532013000", "note": "BIC X"})
+        }
         "/api/orders/{id}/name" => json!({"name": "Ada"}),
         "/api/organisers/me" => json!({
             "name": "Players", "legalName": "Players Ltd", "address": "1 Lane", "taxNumber": "GB1", "taxNote": "Exempt",
@@ -109,6 +113,7 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "saleStartsAt": time(1), "refundsEndAt": time(2), "transfersEndAt": time(3), "saleEndsAt": time(4),
             "doorsAt": time(5), "startsAt": time(5), "endsAt": time(6), "asksName": true, "resaleAllowed": false,
             "ticketsPerBuyerMax": 3, "requiresVerifiedAccount": true, "taxRate": "7", "capacity": 50,
+            "bankTransfer": {"daysToPay": 10, "percentMax": 40},
             "questions": [{
                 "id": "meal", "label": "Meal", "kind": "choice", "per": "ticket", "required": true, "options": ["Fish"],
                 "categories": ["Floor"], "atDoor": true,

@@ -52,8 +52,10 @@ fn other_values(document: &Value, name: &str, schema: &Value, shown: &Value) -> 
     let listed: Vec<Value> = listed.map(|it| if shown.is_array() { json!([it]) } else { it.clone() }).collect();
     let values = match (name, shown) {
         ("apiVersion", _) => vec![json!("0.4")],
+        ("bankTransfer", _) => vec![json!({"daysToPay": 3, "percentMax": 30})],
         ("colour", _) => vec![json!("#1c3c8a")],
         ("currency", _) => vec![json!("EUR")],
+        ("iban", _) => vec![json!("GB29NWBK60161331926819")],
         ("language", _) => vec![json!("es")],
         ("timeZone", _) => vec![json!("Europe/Paris")],
         ("url", _) => vec![json!("https://example.org/other")],
@@ -155,7 +157,8 @@ async fn faults(document: &Value, (method, route): (&str, &str), request: &Value
     for (name, schema) in fields(document, resource) {
         let inner = fields(document, request).get(name).map(|taken| fields(document, taken)).unwrap_or_default();
         if !inner.is_empty() {
-            objects.push((format!("/{name}/0"), inner, fields(document, schema)));
+            let first = if trial.shown[name].is_object() { "" } else { "/0" };
+            objects.push((format!("/{name}{first}"), inner, fields(document, schema)));
         }
     }
     // The fields of a list's element go first, because the list itself is then shortened.

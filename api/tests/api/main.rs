@@ -6,6 +6,7 @@ mod admissions;
 mod api_keys;
 mod api_versions;
 mod bad_input;
+mod bank_transfers;
 mod box_office;
 mod changes;
 mod connections;

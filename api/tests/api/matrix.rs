@@ -50,7 +50,8 @@ const CALLERS: [&str; 17] = [
 ];
 
 /// The routes of an order that its buyer reads with the scope `read`, and its seller's staff with `sell`.
-const FOR_BUYER_OR_STAFF: [&str; 3] = ["/api/orders/{id}", "/api/orders/{id}/answers", "/api/orders/{id}/receipts"];
+const FOR_BUYER_OR_STAFF: [&str; 4] =
+    ["/api/orders/{id}", "/api/orders/{id}/answers", "/api/orders/{id}/bank-transfer", "/api/orders/{id}/receipts"];
 
 /// The callers that a route is for, according to the document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -185,6 +186,11 @@ impl Things {
             things.show = Some([show.id, standing, seated]);
             return things;
         }
+        if is_about("/bank-account") {
+            let (mut operator, _) = cast.person(Roles { operator_admin: true, ..Roles::default() }).await;
+            let permissions = format!("/api/operator/users/{}/organiser", owner.user_id().await);
+            operator.put(&permissions, json!({"bankTransfers": true})).await.is(200);
+        }
         if is_about("/tickets/{id}") {
             things.ticket = Some(owner.ticket("20").await);
         }
@@ -268,6 +274,8 @@ impl Things {
             ("POST", "/api/shows/{id}/messages") => json!({"message": "The doors open at seven."}),
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/issue") => json!({"quantity": 1, "method": "cash"}),
+            ("POST", "/api/shows/{id}/orders/{orderId}/received") => json!({"amount": 20}),
+            ("PUT", "/api/organisers/me/bank-account") => json!({"holder": "Club", "iban": "DE89370400440532013000"}),
             ("POST", "/api/shows/{id}/orders/{orderId}/relist") => json!({"ticketIds": [NO_SUCH_ID]}),
             ("PUT", "/api/shows/{id}/orders/{orderId}/email" | "/api/orders/{id}/email") => {
                 json!({"email": new_email()})

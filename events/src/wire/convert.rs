@@ -172,6 +172,15 @@ impl Body {
             body.external_id.clone_from(external_id);
             return self.add(more);
         }
+        if let (Body::Order(body), More::BankTransfer { pay_by_ms, due_minor, step, more }) = (&mut *self, more) {
+            body.bank_transfer = Some(super::bank_transfers::BankTransfer {
+                reference: crate::bank_reference::reference(body.id),
+                pay_by: Time { ms: *pay_by_ms },
+                repayment_due: given_back(*due_minor, body.currency),
+                step: step.map(Into::into),
+            });
+            return self.add(more);
+        }
         if let (Body::Show(body), More::ShowCapacity { capacity, more }) = (&mut *self, more) {
             body.capacity = Some(*capacity);
             return self.add(more);
@@ -219,6 +228,7 @@ impl Body {
                 body.dispute = dispute.map(Into::into);
                 body.fault = fault.clone();
             }
+            (Body::Notice(body), More::UnpaidNotice) => body.awaits_bank_transfer = Some(true),
             (Body::User(body), More::News(news)) => body.news = Some((*news).into()),
             (Body::User(body), More::AwaitedShow { show }) => body.show_id = Some(*show),
             (Body::User(body), More::MovedOrder { order }) => body.order_id = Some(*order),
@@ -312,6 +322,7 @@ fn order_body(
         hold: None,
         silent: None,
         external_id: None,
+        bank_transfer: None,
     }
 }
 

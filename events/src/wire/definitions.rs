@@ -102,7 +102,9 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::UserUpdated => "An account changed.",
         EventType::UserApiKeyCreated => "An API key was created for an account.",
         EventType::OrderExchanged => "Staff have replaced tickets of a paid order with others, at the same prices.",
-        EventType::UserNotified => "There is news about the user's payouts, or about tickets that a seller sends.",
+        EventType::UserNotified => {
+            "There is news about the user's payouts or bank account, or about tickets that a seller sends."
+        }
         EventType::UserResaleOffered => "Enough tickets are listed for resale in a category for which the user waits.",
         EventType::UserTicketsMoved => "A correction has moved tickets from this user's address to another.",
         EventType::UserTicketsRequested => "A user's tickets are to be sent to their address again.",

@@ -9,6 +9,7 @@
 //! Bodies identify people by id only.
 
 mod asyncapi;
+pub mod bank_transfers;
 pub mod convert;
 pub mod definitions;
 pub mod journal;

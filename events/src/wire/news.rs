@@ -25,6 +25,7 @@ pub enum NewsKind {
     DeliveryDisputeClosed,
     DeliveryPostponed,
     PayoutByHand,
+    BankAccountChanged,
 }
 
 /// News of a delivery names its order, and news of a payout its id and amount.
@@ -66,6 +67,7 @@ impl From<News> for UserNews {
             News::PayoutByHand { payout, amount_minor, currency } => {
                 of_payout(NewsKind::PayoutByHand, payout, amount_minor, currency)
             }
+            News::BankAccountChanged => of(NewsKind::BankAccountChanged, None),
             News::DeliveryAwaited(order) => of(NewsKind::DeliveryAwaited, Some(order)),
             News::DeliveryReminder(order) => of(NewsKind::DeliveryReminder, Some(order)),
             News::DeliverySent(order) => of(NewsKind::DeliverySent, Some(order)),

@@ -55,6 +55,10 @@ pub struct Notice {
     pub ticket_ids: Vec<TicketId>,
     /// What a cancellation owes the user, for all their orders.
     pub refunds: Vec<OwedSum>,
+    /// Present and true if `orderId` is not paid yet, and awaits a bank transfer. Each such order has a notice of its own.
+    /// Requires cluster version 11.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub awaits_bank_transfer: Option<bool>,
 }
 
 crate::same_variants!(JobKind => NoticeKind: Cancellation, Move, Message, Reminder);
@@ -81,6 +85,7 @@ impl Notice {
             tickets_held: recipient.held,
             ticket_ids: recipient.tickets.clone(),
             refunds: recipient.refunds.iter().map(owed).collect(),
+            awaits_bank_transfer: None,
         }
     }
 }

@@ -167,6 +167,9 @@ pub struct Order {
     /// The organiser's own id of the order, if they have given one. Requires cluster version 9.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external_id: Option<String>,
+    /// Present once a bank transfer was requested for the order. Requires cluster version 11.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bank_transfer: Option<super::bank_transfers::BankTransfer>,
 }
 
 /// `expiration:complete`: a lock has expired. Sent together with `order:cancelled`, with its version.

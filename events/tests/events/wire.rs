@@ -146,6 +146,19 @@ fn a_category_names_its_days_and_a_show_its_capacity() {
     assert_eq!(body(&Event { more, ..show }), expected);
 }
 
+#[test]
+fn an_order_names_its_bank_transfer() {
+    let order = samples().into_iter().find(|event| matches!(event.body, EventBody::Order { .. })).unwrap();
+    let step = Some(holdfast_ledger::entities::BankStep::MoneyRecorded);
+    let more = More::BankTransfer { pay_by_ms: 86_400_000, due_minor: 1_250, step, more: Box::new(order.more.clone()) };
+    let mut expected = body(&order);
+    expected["bankTransfer"] = json!({
+        "reference": holdfast_events::bank_reference::reference(holdfast_ledger::id::OrderId(order.entity)),
+        "payBy": "1970-01-02T00:00:00.000Z", "repaymentDue": 12.5, "step": "money_recorded",
+    });
+    assert_eq!(body(&Event { more, ..order }), expected);
+}
+
 /// Returns one event of every type.
 pub fn samples() -> Vec<Event> {
     let payment = |status, next| EventBody::Payment {

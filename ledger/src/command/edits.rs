@@ -44,6 +44,9 @@ pub enum Edit {
         user: UserId,
         approved: Option<bool>,
         shows_max: Option<Option<u32>>,
+        /// Travels in [`EditFields`].
+        #[serde(skip)]
+        bank_transfers: Option<bool>,
     },
 }
 
@@ -52,20 +55,26 @@ tagged_fields! {
     pub struct EditFields {
         /// The new days of a category. `None` within: all.
         1 => days: Option<Days>, since Feature::DayTickets.since();
+        /// An organiser's permission to take bank transfers.
+        2 => bank_transfers: bool, since Feature::BankTransfers.since();
     }
 }
 
 impl Edit {
     pub fn into_command(mut self) -> Command {
         let days = if let Edit::Category { edit, .. } = &mut self { edit.days.take() } else { None };
-        Command::Edit { edit: Box::new(self), tagged: EditFields { days } }
+        let bank_transfers =
+            if let Edit::Organiser { bank_transfers, .. } = &mut self { bank_transfers.take() } else { None };
+        Command::Edit { edit: Box::new(self), tagged: EditFields { days, bank_transfers } }
     }
 
     /// Returns the edit with the tagged fields that its command carries.
     pub(crate) fn with_fields(&self, tagged: &EditFields) -> Edit {
         let mut whole = self.clone();
-        if let Edit::Category { edit, .. } = &mut whole {
-            edit.days = tagged.days;
+        match &mut whole {
+            Edit::Category { edit, .. } => edit.days = tagged.days,
+            Edit::Organiser { bank_transfers, .. } => *bank_transfers = tagged.bank_transfers,
+            _ => {}
         }
         whole
     }

@@ -6,6 +6,7 @@
 
 mod actor;
 mod arguments;
+mod bank_transfers;
 mod box_office;
 mod category_edit;
 mod discounts;
@@ -39,6 +40,7 @@ use crate::version::{FIRST, Feature, Version};
 pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
+pub use bank_transfers::{BankRequest, OrganiserFields};
 pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
 pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode};
 pub use category_edit::{CategoryEdit, PriceEdit};
@@ -1295,6 +1297,32 @@ pub enum Command {
         name: String,
         secret: crate::entities::GateSecret,
         tagged: crate::entities::GateFields,
+    },
+    /// Like `SetOrganiser`, with tagged fields.
+    SetTaggedOrganiser {
+        user: UserId,
+        approved: bool,
+        shows_max: Option<u32>,
+        tagged: OrganiserFields,
+    },
+    /// Sets or removes the account for bank transfers. Replies `Organiser` or `Unchanged`. Actor: the owner's session.
+    SetBankAccount {
+        account: Option<Box<crate::entities::BankAccount>>,
+        tagged: NoFields,
+    },
+    /// Lets a lock wait for a bank transfer. Replies `Order`. Actor: its buyer, or the show's staff who may issue.
+    RequestBankTransfer {
+        order: OrderId,
+        request: Box<BankRequest>,
+        tagged: NoFields,
+    },
+    /// Sets the money that has arrived for an ended bank transfer, and goes back. Replies `Order` or `Unchanged`. Actor:
+    /// the show's staff who may issue.
+    RecordBankMoney {
+        show: ShowId,
+        order: OrderId,
+        amount: Decimal,
+        tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{Question, ShowDetails, ShowExtras, TaxRate};
+use crate::entities::{BankTerms, Question, ShowDetails, ShowExtras, TaxRate};
 use crate::id::ProductionId;
 use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;
@@ -54,5 +54,7 @@ tagged_fields! {
         6 => sale_has_followed: (), since Feature::FollowingSales.since();
         /// The most standing tickets on one day from now on. `None` within: any number.
         7 => capacity: Option<u32>, since Feature::DayTickets.since();
+        /// The terms of bank transfers from now on. `None` within: they are not offered.
+        8 => bank_transfer: Option<BankTerms>, since Feature::BankTransfers.since();
     }
 }

@@ -384,6 +384,14 @@ impl Command {
             ExtendHold { order, .. } => since(Feature::HoldChanges).changes(Target::Order(*order)),
             PlaceAtStandardPrices { .. } => since(Feature::StandardPrices).begins(),
             CreateTaggedGate { tagged, .. } => since_tagged(Feature::DayTickets, tagged),
+            SetTaggedOrganiser { user, tagged, .. } => {
+                since_tagged(Feature::BankTransfers, tagged).audited_as(Action::SetOrganiser, Subject::User(*user))
+            }
+            SetBankAccount { .. } => since(Feature::BankTransfers).audited_by_reply(Action::SetBankAccount),
+            RequestBankTransfer { order, .. } => since(Feature::BankTransfers).changes(Target::Order(*order)),
+            RecordBankMoney { order, .. } => {
+                since(Feature::BankTransfers).changes(Target::Order(*order)).audited(Action::RecordBankMoney)
+            }
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

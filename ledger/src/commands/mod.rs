@@ -14,6 +14,7 @@ use crate::outcome::Refusal;
 use crate::storage::store::Write;
 
 mod accounts;
+mod bank_transfers;
 mod box_office;
 mod cluster;
 mod discounts;
@@ -351,7 +352,17 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::ChooseWorkplace { organiser } => organisers::choose_workplace::run(entry, caller, *organiser),
         Command::SetOrganiser { user, approved, shows_max } => {
-            shows::set_organiser::run(entry, caller, *user, *approved, *shows_max)
+            shows::set_organiser::run(entry, caller, *user, (*approved, *shows_max), &Default::default())
+        }
+        Command::SetTaggedOrganiser { user, approved, shows_max, tagged } => {
+            shows::set_organiser::run(entry, caller, *user, (*approved, *shows_max), tagged)
+        }
+        Command::SetBankAccount { account, .. } => bank_transfers::set_account::run(entry, caller, account.as_deref()),
+        Command::RequestBankTransfer { order, request, .. } => {
+            bank_transfers::request::run(entry, caller, *order, request)
+        }
+        Command::RecordBankMoney { show, order, amount, .. } => {
+            bank_transfers::record_money::run(entry, caller, (*show, *order), *amount)
         }
         Command::PutRoom { show, mode, secrets } => rooms::put_room::run(entry, caller, *show, *mode, *secrets),
         Command::CloseRoom { show } => rooms::put_room::close(entry, caller, *show),

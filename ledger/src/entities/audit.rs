@@ -105,6 +105,8 @@ pub enum AuditAction {
     SetShopSettings,
     ApproveRefunds,
     CorrectReceipts,
+    SetBankAccount,
+    RecordBankMoney,
 }
 
 impl Operation {
@@ -193,6 +195,8 @@ impl AuditAction {
             AuditAction::SetShopSettings => "set_shop_settings",
             AuditAction::ApproveRefunds => "approve_refunds",
             AuditAction::CorrectReceipts => "correct_receipts",
+            AuditAction::SetBankAccount => "set_bank_account",
+            AuditAction::RecordBankMoney => "record_bank_money",
         }
     }
 }

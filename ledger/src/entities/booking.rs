@@ -9,7 +9,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::organiser::ProfileFields;
+use super::organiser::{Profile, ProfileDetails, ProfileFields};
 use super::sale::RefundCause;
 use super::tax_rate::TaxRate;
 use crate::id::{RefundId, TicketId, UserId};
@@ -124,6 +124,13 @@ pub struct Issuer {
     pub tax_number: String,
     #[serde(skip)]
     pub tagged: ProfileFields,
+}
+
+impl From<Profile> for Issuer {
+    fn from(Profile { details, tagged, .. }: Profile) -> Issuer {
+        let ProfileDetails { name, legal_name, address, tax_number, .. } = details;
+        Issuer { name, legal_name, address, tax_number, tagged }
+    }
 }
 
 /// A seller's last receipt.

@@ -78,6 +78,9 @@ pub struct Category {
     /// Present if it shares the capacity of its show.
     #[serde(skip)]
     pub share: Option<Share>,
+    /// The number of its locked tickets that wait for a bank transfer.
+    #[serde(skip)]
+    pub awaiting_transfer: u32,
 }
 
 /// The effects of a show's other categories on one that shares its capacity.

@@ -12,6 +12,8 @@ mod admission;
 mod answers;
 mod audit;
 mod balance;
+mod bank_offer;
+mod bank_transfer;
 mod booking;
 mod box_office;
 mod branding;
@@ -72,6 +74,8 @@ pub use balance::{
     Balance, BalanceFields, BalanceKey, BalanceTotals, Earning, Earnings, EarningsFields, FeeRate, Maturity,
     PayoutRequest, SaleClaims, SaleTerms, StatementKind, StatementRow, StatementSource,
 };
+pub use bank_offer::BankOffer;
+pub use bank_transfer::{BankAccess, BankAccount, BankStep, BankTerms, BankTransfer};
 pub use booking::{
     Booking, BookingKind, BookingLine, BookingMethod, Issuer, LineTerms, ReceiptCounter, ReceiptNumber, ResaleTotals,
 };

@@ -163,6 +163,7 @@ tagged_fields! {
         /// The payments that a restore has lost, and whose money goes back. They are no attempts, so none of them can be
         /// taken for the one that has paid. Oldest first, at most [`ORDER_PAYMENTS_MAX`].
         15 => lost_payments: Vec<PaymentId>, since Feature::LostPayments.since();
+        16 => bank_transfer: super::bank_transfer::BankTransfer, since Feature::BankTransfers.since();
     }
 }
 

@@ -187,6 +187,7 @@ tagged_fields! {
         2 => questions: Vec<Question>, since Feature::Questions.since();
         /// The most standing tickets on one day.
         3 => capacity: u32, since Feature::DayTickets.since();
+        4 => bank_transfer: super::bank_transfer::BankTerms, since Feature::BankTransfers.since();
     }
 }
 

@@ -17,7 +17,8 @@ pub enum JobKind {
     Reminder,
 }
 
-/// The rows that a job is reading. Only a cancellation has the first two stages and `Free`.
+/// The rows that a job is reading. Only a cancellation has `WaitingLists` and `Free`. Other jobs have `Locked` only if
+/// their show has orders that await a bank transfer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum JobStage {
     Locked,

@@ -120,6 +120,8 @@ tagged_fields! {
         4 => discount: CodeId, since Feature::Discounts.since();
         /// The days of its category, as of the last time that it was locked or sold. No command has it.
         5 => days: Days, since Feature::DayTickets.since();
+        /// Present while its lock waits for a bank transfer. No command has it.
+        6 => awaits_transfer: (), since Feature::BankTransfers.since();
     }
 }
 

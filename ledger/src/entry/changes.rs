@@ -13,6 +13,7 @@ use crate::entry::Entry;
 use crate::entry::emit::{
     Emitted, order_event, order_event_with, payment_event, place_event, ticket_event, user_event,
 };
+use crate::entry::orders::bank_transfers;
 use crate::entry::payouts::deliveries;
 use crate::entry::shows::open_shows::indexed_seat;
 use crate::entry::shows::section_words::{indexed_section, section_of};
@@ -128,6 +129,9 @@ impl<S: Write> Entry<'_, S> {
         change(ticket);
         if was_free && ticket.holding != Holding::Free {
             self.mark_days(ticket)?;
+        }
+        if !matches!(ticket.holding, Holding::Locked { .. }) {
+            ticket.tagged.awaits_transfer = None;
         }
         self.keep_changes_dense(id.0, previous, &mut ticket.last_changes)?;
         if was_sold && !is_sold(ticket) {
@@ -284,6 +288,8 @@ impl<S: Write> Entry<'_, S> {
         let (was, was_deadline_ms) = (order.status, order.deadline_ms);
         let payer = order.user;
         let deliveries = deliveries::index_rows(id, order);
+        let transfer = order.bank_transfer();
+        let transfer_rows = bank_transfers::index_rows(id, order);
         self.keep_changes_dense(id.0, order.version, &mut order.last_changes)?;
         order.version = self.next_version(id.0, order.version);
         if was.holds_tickets() {
@@ -299,6 +305,7 @@ impl<S: Write> Entry<'_, S> {
             }
         }
         self.reindex_payouts(&deliveries, &deliveries::index_rows(id, order))?;
+        self.reindex_bank_transfer(&transfer_rows, &bank_transfers::index_rows(id, order))?;
         let holds = order.status.holds_tickets();
         assert!(was.holds_tickets() || !holds, "a lock that ended does not come back");
         assert!(
@@ -321,13 +328,16 @@ impl<S: Write> Entry<'_, S> {
         if was_complete {
             self.touch(id);
         }
-        let event = match refund {
+        let mut event = match refund {
             Some(refund) => {
                 let more = More::RefundedOrder { refunded_minor: order.refunded_minor, issued: order.issued, refund };
                 order_event_with(event_type, id, order, more)
             }
             None => order_event(event_type, id, order),
         };
+        if let More::BankTransfer { step, .. } = &mut event.more {
+            *step = order.bank_transfer().and_then(|now| now.step_since(transfer));
+        }
         self.emit_order(event, order)?;
         self.state.put(Table::Orders, id.as_bytes(), order)
     }

@@ -2,7 +2,9 @@
 //!
 //! `changes.rs` makes the changes, `outbox.rs` stores the events, and `history.rs` the changes behind them.
 
-use crate::entities::{Category, Change, NamedPrice, Order, OrderStatus, Payment, Place, Show, Ticket, User};
+use crate::entities::{
+    BankTransfer, Category, Change, NamedPrice, Order, OrderStatus, Payment, Place, Show, Ticket, User,
+};
 use crate::entry::Entry;
 use crate::event::{EventBody, EventType, More};
 use crate::id::{CategoryId, OrderId, PaymentId, PlaceId, ShowId, TicketId, UserId};
@@ -101,6 +103,9 @@ pub(crate) fn order_event_with(event_type: EventType, id: OrderId, order: &Order
     if order.is_hold() || order.tagged.external_id.is_some() {
         let external_id = order.tagged.external_id.clone();
         more = More::StaffOrder { is_hold: order.is_hold(), external_id, more: Box::new(more) };
+    }
+    if let Some(BankTransfer { pay_by_ms, due_minor, .. }) = order.bank_transfer() {
+        more = More::BankTransfer { pay_by_ms, due_minor, step: None, more: Box::new(more) };
     }
     Emitted { event_type, entity: id.0, version: order.version, body, more }
 }

@@ -54,6 +54,12 @@ impl<S: Read> Scan<'_, S> {
         let mut with_money = refunds.iter().map(|(_, refund)| refund).filter(|refund| refund.amount_minor() > 0);
         let is_routed = with_money.all(|it| (it.channel == RefundChannel::BoxOffice) == order.issued.is_some());
         self.holds(is_routed, || format!("order {id} was paid by {:?}, and has the refunds {refunds:?}", order.issued));
+        for show in &order.shows {
+            let is_owed = refunds.iter().any(|(_, it)| it.status != RefundStatus::Done && it.concerns(*show));
+            if order.issued.is_some() && is_owed || order.bank_money_due() > 0 {
+                self.index(Table::RepaymentsDue, &keys::pair(show.0, id.0), &())?;
+            }
+        }
         let Some(issued) = order.issued else { return Ok(()) };
         let account = self.state.refund_book(id, order)?.account(order.total_minor());
         let is_outside = order.is_sold()
@@ -70,13 +76,7 @@ impl<S: Read> Scan<'_, S> {
         if let Some(show) = order.till_show() {
             self.tills.of_orders.entry((show, issued.method)).or_default().add(&till);
         }
-        let is_due =
-            |show: &&ShowId| refunds.iter().any(|(_, it)| it.status != RefundStatus::Done && it.concerns(**show));
-        order
-            .shows
-            .iter()
-            .filter(is_due)
-            .try_for_each(|show| self.index(Table::RepaymentsDue, &keys::pair(show.0, id.0), &()))
+        Ok(())
     }
 
     /// Checks names and tills, after all orders.

@@ -28,6 +28,7 @@ use crate::storage::tables::Table;
 use crate::storage::{codec, keys};
 
 mod after_sale;
+mod bank_transfers;
 mod bookings;
 mod box_office;
 mod discounts;
@@ -173,6 +174,9 @@ const INDEXES: &[Table] = &[
     Table::KeptSoldSeats,
     Table::OrganiserLogoFiles,
     Table::RepaymentsDue,
+    Table::BankTransfers,
+    Table::BankTransfersOpen,
+    Table::BankTransfersByTime,
     Table::LocksByUser,
     Table::Deadlines,
     Table::PaymentsOpen,
@@ -417,6 +421,7 @@ impl<S: Read> Scan<'_, S> {
             (Table::OffersByEnd, self.state.fronts.offer_ms),
             (Table::ResalesClosing, self.state.fronts.resale_ms),
             (Table::ShowReminders, self.state.fronts.reminder_ms),
+            (Table::BankTransfersByTime, self.state.fronts.pay_by_ms),
         ] {
             let first = self.state.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key));
             let in_time = first.is_none_or(|first_ms| front.is_some_and(|front_ms| front_ms <= first_ms));

@@ -27,6 +27,7 @@ pub(super) struct Recount {
     open_shows: BTreeMap<ShowId, Stock>,
     lots: BTreeMap<(ShowId, UserId, u64), Stock>,
     categories: BTreeMap<CategoryId, Stock>,
+    awaiting_transfer: BTreeMap<CategoryId, u32>,
     /// The number of free runs in each length class, and the lowest rank and segment among them.
     runs: BTreeMap<(CategoryId, usize), (u32, (u32, u32))>,
     prices: BTreeMap<(CategoryId, PriceId), u32>,
@@ -112,6 +113,10 @@ impl<S: Read> Scan<'_, S> {
     ) -> Result<(), StoreError> {
         let class = ticket.stock_class();
         *self.recount.categories.entry(it.category).or_default().of(class) += 1;
+        if ticket.tagged.awaits_transfer.is_some() {
+            *self.recount.awaiting_transfer.entry(it.category).or_default() += 1;
+            self.holds(class == StockClass::Locked, || format!("ticket {id} is {class:?}, and awaits a bank transfer"));
+        }
         let category: Category = self.state.row_required(Table::Categories, it.category.as_bytes())?;
         let fits = category.show == show && category.capacity().is_some() == it.seat.is_none();
         let is_held = matches!(class, StockClass::Locked | StockClass::Sold);
@@ -284,6 +289,10 @@ impl<S: Read> Scan<'_, S> {
         let waiting = self.recount.waiting.remove(&id).unwrap_or_default();
         self.holds(counted && category.show == show && category.waiting == waiting, || {
             format!("category {id} is {category:?}, a scan finds {stock:?} and the parties {waiting:?}")
+        });
+        let awaiting = self.recount.awaiting_transfer.remove(&id).unwrap_or_default();
+        self.holds(category.awaiting_transfer == awaiting, || {
+            format!("category {id} is {category:?}, a scan finds {awaiting} tickets that await a bank transfer")
         });
         for price in &category.prices {
             let taken = self.recount.prices.remove(&(id, price.id)).unwrap_or(0);

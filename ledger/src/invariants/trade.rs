@@ -92,6 +92,7 @@ impl<S: Read> Scan<'_, S> {
         self.check_sales(id, order)?;
         self.check_refunds(id, order)?;
         self.check_order_at_box_office(id, order)?;
+        self.check_bank_transfer(id, order)?;
         self.check_attempts(id, order)
     }
 

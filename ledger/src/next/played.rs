@@ -32,6 +32,7 @@ crate::tagged_fields! {
         1 => sent_by_seller: (), since crate::version::Feature::Payouts.since();
         4 => discount: crate::entities::CodeId, since crate::version::Feature::Discounts.since();
         5 => days: crate::entities::Days, since crate::version::Feature::DayTickets.since();
+        6 => awaits_transfer: (), since crate::version::Feature::BankTransfers.since();
         65_535 => locks: u32, since VERSION;
     }
 }
@@ -47,16 +48,25 @@ impl Ticket {
 
 impl Versioned for Ticket {
     fn write(&self, version: Version, bytes: &mut Vec<u8>) {
-        let TicketFields { sent_by_seller, discount, days } = self.tagged;
-        let fields =
-            NextTicketFields { sent_by_seller, discount, days, locks: (version >= VERSION).then_some(self.locks) };
+        let TicketFields { sent_by_seller, discount, days, awaits_transfer } = self.tagged;
+        let fields = NextTicketFields {
+            sent_by_seller,
+            discount,
+            days,
+            awaits_transfer,
+            locks: (version >= VERSION).then_some(self.locks),
+        };
         tagged::write_row(bytes, &fields, |bytes| self.write_shipped(version, bytes));
     }
 
     fn read(bytes: &[u8]) -> Result<Ticket, CodecError> {
-        let (ticket, NextTicketFields { sent_by_seller, discount, days, locks }) =
+        let (ticket, NextTicketFields { sent_by_seller, discount, days, awaits_transfer, locks }) =
             tagged::read_row(bytes, Ticket::read_shipped)?;
-        Ok(Ticket { locks: locks.unwrap_or(0), tagged: TicketFields { sent_by_seller, discount, days }, ..ticket })
+        Ok(Ticket {
+            locks: locks.unwrap_or(0),
+            tagged: TicketFields { sent_by_seller, discount, days, awaits_transfer },
+            ..ticket
+        })
     }
 }
 

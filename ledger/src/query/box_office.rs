@@ -39,7 +39,7 @@ pub fn external_sales<S: Read>(state: &State<S>, after: Option<&Cursor>) -> Resu
     })
 }
 
-/// Returns the issued orders of a show whose buyers staff have to repay, the oldest first.
+/// Returns the issued orders and bank transfers of a show whose buyers staff have to repay, the oldest first.
 pub fn repayments_due<S: Read>(
     state: &State<S>,
     show: ShowId,

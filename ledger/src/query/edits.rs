@@ -3,7 +3,7 @@
 use super::branding::branding;
 use super::organisers::{profile, workplace};
 use super::shows::organiser;
-use crate::command::{Command, Edit, PricedCategory};
+use crate::command::{Command, Edit, OrganiserFields, PricedCategory};
 use crate::entities::{Category, Principal, RoomMode, ShowPolicy, Ticket, Webhook};
 use crate::money::Currency;
 use crate::outcome::Refusal;
@@ -70,10 +70,14 @@ pub(crate) fn merged<S: Read>(
                 None => Command::SetShowPolicy(policy),
             })
         }
-        Edit::Organiser { user, approved, shows_max } => {
+        Edit::Organiser { user, approved, shows_max, bank_transfers } => {
             let saved = organiser(state, *user)?;
             let (approved, shows_max) = (approved.unwrap_or(saved.approved), shows_max.unwrap_or(saved.shows_max));
-            Ok(Command::SetOrganiser { user: *user, approved, shows_max })
+            let tagged = OrganiserFields { bank_transfers: *bank_transfers };
+            Ok(match bank_transfers {
+                Some(_) => Command::SetTaggedOrganiser { user: *user, approved, shows_max, tagged },
+                None => Command::SetOrganiser { user: *user, approved, shows_max },
+            })
         }
     })
 }

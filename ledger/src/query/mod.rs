@@ -14,6 +14,7 @@ mod accounts;
 mod after_sale;
 mod answers;
 mod availability;
+mod bank_transfers;
 mod bookings;
 mod box_office;
 mod branding;
@@ -62,6 +63,10 @@ pub use answers::{AnsweredSlot, TicketQuestions, answered_slots, answers_of};
 pub use availability::{
     Availability, DuplicateSeat, availability, availability_of_categories, duplicate_seats, stock_of_seller,
     ticket_at_seat, tickets_of_show,
+};
+pub use bank_transfers::{
+    PaymentRequest, account_to_pay, bank_offer_for_order, bank_transfer_of, bank_transfers, open_bank_transfers,
+    payment_request,
 };
 pub use bookings::{
     BookingRecord, booking_record, bookings_are_complete, bookings_of_order, bookings_of_seller, follow_moves, issuer,

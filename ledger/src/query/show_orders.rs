@@ -89,6 +89,32 @@ impl Term {
     }
 }
 
+/// The terms of a search, which all have to fit.
+pub(super) struct NameSearch(Vec<Term>);
+
+impl NameSearch {
+    pub fn new(search: &str) -> NameSearch {
+        NameSearch(Term::all(search))
+    }
+
+    /// Returns whether each term fits the name or address of an order's buyer, or one of its `other_names`.
+    pub fn fits<S: Read>(
+        &self,
+        state: &State<S>,
+        (id, order): (OrderId, &Order),
+        other_names: impl FnOnce() -> Result<Vec<String>, StoreError>,
+    ) -> Result<bool, StoreError> {
+        if self.0.is_empty() {
+            return Ok(true);
+        }
+        let mut name = searched_words(&state.shown_name(order.user, id)?.unwrap_or_default());
+        name.extend(other_names()?.iter().flat_map(|name| searched_words(name)));
+        let personal: Option<Personal> = state.row(Table::Personal, order.user.as_bytes())?;
+        let address = personal.map(|personal| email::folded(&personal.email)).unwrap_or_default();
+        Ok(self.0.iter().all(|term| term.fits(&name, &address)))
+    }
+}
+
 /// Orders among which are all of a show that fit a term.
 struct Candidates {
     orders: BTreeSet<OrderId>,
@@ -115,7 +141,7 @@ impl Candidates {
 /// regardless of case and accents, or be three or more characters of their address.
 pub struct OrderSearch {
     show: ShowId,
-    terms: Vec<Term>,
+    names: NameSearch,
     /// How often a term was looked up in the indexes.
     attempts: usize,
     candidates: Option<Candidates>,
@@ -123,20 +149,20 @@ pub struct OrderSearch {
 
 impl OrderSearch {
     pub fn new(show: ShowId, search: &str) -> OrderSearch {
-        OrderSearch { show, terms: Term::all(search), attempts: 0, candidates: None }
+        OrderSearch { show, names: NameSearch::new(search), attempts: 0, candidates: None }
     }
 
     /// Takes one step towards the candidates of the rarest term. Returns whether they are complete, or all terms are
     /// common. A search that is not prepared has the same result, but passes over all orders of the show.
     pub fn prepare<S: Read>(&mut self, state: &State<S>) -> Result<bool, StoreError> {
-        let count = self.terms.len();
+        let count = self.names.0.len();
         if let Some(candidates) = &mut self.candidates {
             if !candidates.add_orders(state)? {
                 self.candidates = None;
             }
         } else if self.attempts < MATCHES_TRIED.len() * count && state.emails_are_indexed() {
             let max = MATCHES_TRIED[self.attempts / count];
-            self.candidates = self.terms[self.attempts % count].candidates(state, self.show, max)?;
+            self.candidates = self.names.0[self.attempts % count].candidates(state, self.show, max)?;
             self.attempts += 1;
         } else {
             return Ok(true);
@@ -161,10 +187,10 @@ pub fn buyer_name<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Resu
     if order.shows.is_empty() { Ok(None) } else { state.shown_name(order.user, id) }
 }
 
-/// Returns a sold order or a hold, if it has tickets of an organised show.
+/// Returns a sold order, a hold or a bank transfer, if it has tickets of an organised show.
 pub fn order_of_show<S: Read>(state: &State<S>, show: ShowId, id: OrderId) -> Result<Option<Order>, StoreError> {
     let order: Option<Order> = state.row(Table::Orders, id.as_bytes())?;
-    Ok(order.filter(|order| (order.is_sold() || order.is_hold()) && order.shows.contains(&show)))
+    Ok(order.filter(|order| (order.is_sold() || order.waits_for_staff()) && order.shows.contains(&show)))
 }
 
 /// Returns the sold orders and the holds of a show that have exactly this external id, the newest first.
@@ -224,7 +250,7 @@ pub fn orders_of_show<S: Read>(
     let Some(candidates) = search.complete_candidates() else {
         let list = List { table: Table::OrdersByShow, prefix: show.as_bytes(), order: Direction::Descending };
         return step(state, &list, after, limit, |key| {
-            found(state, show, OrderId(id_at_end(list.table, key)?), &search.terms, has_questions)
+            found(state, show, OrderId(id_at_end(list.table, key)?), &search.names, has_questions)
         });
     };
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
@@ -234,7 +260,7 @@ pub fn orders_of_show<S: Read>(
     // The order after which the next step begins. Candidates may be of other shows, so a full page ends at its last row.
     let mut last = None;
     for id in rest.by_ref().take(STEP_SCAN_MAX) {
-        let row = found(state, show, *id, &search.terms, has_questions)?;
+        let row = found(state, show, *id, &search.names, has_questions)?;
         if rows.len() < limit {
             rows.extend(row);
             last = Some(Cursor::at(&key(*id)));
@@ -249,18 +275,10 @@ fn found<S: Read>(
     state: &State<S>,
     show: ShowId,
     id: OrderId,
-    terms: &[Term],
+    search: &NameSearch,
     has_questions: bool,
 ) -> Result<Option<(OrderId, Order)>, StoreError> {
     let Some(order) = order_of_show(state, show, id)?.filter(Order::is_sold) else { return Ok(None) };
-    if terms.is_empty() {
-        return Ok(Some((id, order)));
-    }
-    let mut name = searched_words(&state.shown_name(order.user, id)?.unwrap_or_default());
-    if has_questions {
-        name.extend(ticket_names(state, id, &order)?.iter().flat_map(|name| searched_words(name)));
-    }
-    let personal: Option<Personal> = state.row(Table::Personal, order.user.as_bytes())?;
-    let address = personal.map(|personal| email::folded(&personal.email)).unwrap_or_default();
-    Ok(terms.iter().all(|term| term.fits(&name, &address)).then_some((id, order)))
+    let names = || if has_questions { ticket_names(state, id, &order) } else { Ok(Vec::new()) };
+    Ok(search.fits(state, (id, &order), names)?.then_some((id, order)))
 }

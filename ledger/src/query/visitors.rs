@@ -41,7 +41,8 @@ fn live_orders<S: Read>(state: &State<S>, id: UserId, user: &User) -> Result<Vec
     Ok(locks)
 }
 
-/// Returns the tickets that a user has locked or waits for. A show may occur several times.
+/// Returns the tickets that a user has locked or waits for. A show may occur several times. Bank transfers are left
+/// out, because they would block everybody at a network address for days.
 pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<UnpaidTickets>, StoreError> {
     let Some(user) = super::user(state, id)? else { return Ok(Vec::new()) };
     let one = |ticket, is_awaited| -> Result<UnpaidTickets, StoreError> {
@@ -49,7 +50,8 @@ pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<Unpai
     };
     let mut unpaid = Vec::new();
     for order in live_orders(state, id, &user)? {
-        for line in state.row_required::<Order>(Table::Orders, order.as_bytes())?.lines {
+        let order: Order = state.row_required(Table::Orders, order.as_bytes())?;
+        for line in order.lines.iter().filter(|_| !order.awaits_bank_transfer()) {
             unpaid.push(one(line.ticket, false)?);
         }
     }
@@ -67,7 +69,8 @@ pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<Unpai
 
 /// Returns whether an order is of the kind that its buyer's next one for the same production replaces.
 pub(crate) fn is_replaceable<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<bool, StoreError> {
-    Ok(order.status == OrderStatus::Created && !order.is_hold() && !super::is_from_waiting_list(state, id)?)
+    let is_own_lock = order.status == OrderStatus::Created && !order.is_hold() && !order.awaits_bank_transfer();
+    Ok(is_own_lock && !super::is_from_waiting_list(state, id)?)
 }
 
 /// Returns the tickets that a user gives up if they order in an organised show with `ReplaceOrder`.

@@ -21,6 +21,7 @@ tagged_fields! {
         3 => days: Days, since Feature::DayTickets.since();
         4 => days_changed_ms: u64, since Feature::DayTickets.since();
         5 => share: Share, since Feature::DayTickets.since();
+        6 => awaiting_transfer: u32, since Feature::BankTransfers.since();
     }
 }
 
@@ -33,6 +34,7 @@ impl Versioned for Category {
             days: self.days,
             days_changed_ms: self.days_changed_ms,
             share: self.share,
+            awaiting_transfer: Some(self.awaiting_transfer).filter(|tickets| *tickets > 0),
         };
         write_row(bytes, &fields, |bytes| self.write_positional(version, bytes));
     }
@@ -48,6 +50,7 @@ impl Versioned for Category {
             days,
             days_changed_ms,
             share,
+            awaiting_transfer: fields.awaiting_transfer.unwrap_or_default(),
             ..category
         })
     }

@@ -319,7 +319,7 @@ tables! {
     OrdersByName = 212,
     /// show, quarter of an hour, member of staff, method → [`Till`](crate::entities::Till).
     Tills = 213,
-    /// show, order → `()`, for issued orders with a refund that staff have not repaid.
+    /// show, order → `()`, for orders with a refund or a bank transfer that staff have to repay.
     RepaymentsDue = 214,
     /// organiser, external id, 0, order → `()`.
     OrdersByExternalId = 215,
@@ -407,6 +407,14 @@ tables! {
     /// [`ImportFile`](crate::entities::ImportFile), key of `ImportedTickets` → `()`, for the tickets that a file has
     /// created. Since version 10 of the cluster.
     ImportsByFile = 219,
+    /// organiser → [`BankAccess`](crate::entities::BankAccess). Since version 11 of the cluster, like the next three.
+    BankAccounts = 180,
+    /// organiser, order → `()`, for orders with a bank transfer.
+    BankTransfers = 181,
+    /// organiser, order → `()`, for those that await their money, or whose money has to be repaid.
+    BankTransfersOpen = 182,
+    /// time to pay, order → `()`, for awaited ones until their reminder.
+    BankTransfersByTime = 183,
 }
 
 #[cfg(test)]

@@ -21,6 +21,7 @@ impl<S: Read> State<S> {
         self.read_resale_front()?;
         self.read_reminder_front()?;
         self.read_payout_front()?;
+        self.read_pay_by_front()?;
         self.read_production_migration()?;
         self.read_refund_migration()?;
         self.read_outbox_front()
@@ -87,6 +88,7 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_refund_migration(max)?;
         self.sweep_reminders(max)?;
         self.sweep_jobs(max)?;
+        self.sweep_bank_transfers(max)?;
         self.sweep_waiting_lists(max)?;
         self.sweep_payouts(max)?;
         self.sweep_refunds()?;

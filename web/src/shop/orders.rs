@@ -292,6 +292,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         answers,
         pending_order_id,
         includes_tax,
+        ..
     } = whole?.json()?;
     if order.undone_names().is_some() && order.money_refunds().is_empty() {
         history.retain(|change| change.event != EventType::OrderRefunded.name());

@@ -53,8 +53,8 @@ pub async fn refund_show_order(
     respond_to_command(&app, StatusCode::ACCEPTED, (Reader::new(show, &caller), order), &done).await
 }
 
-/// `POST /api/shows/:id/orders/:orderId/repaid`: records that the box office has repaid all that an issued order is
-/// owed, as after a cancellation. It moves no money. For the organiser and managers. Requires cluster version 7.
+/// `POST /api/shows/:id/orders/:orderId/repaid`: records that the box office has repaid all that an issued order or a
+/// bank transfer is owed. It moves no money. For the organiser and managers. Requires cluster version 7.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/repaid", tag = "box office", security(("session" = [])),
     params(IdempotencyParam),
@@ -74,9 +74,10 @@ pub async fn record_repaid(
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }
 
-/// `POST /api/shows/:id/orders/:orderId/unpaid`: ends an order whose invoice was never paid. Its tickets are void, and
-/// it gets a credit note without a repayment. As after a refund, standing tickets go on sale at once, and seats have
-/// `offSale` until they are sent to `…/relist`. For the organiser and managers. Requires cluster version 8.
+/// `POST /api/shows/:id/orders/:orderId/unpaid`: ends an order whose invoice was never paid, or a bank transfer that was
+/// confirmed by mistake. Its tickets are void, and it gets a credit note without a repayment. As after a refund, standing
+/// tickets go on sale at once, and seats have `offSale` until they are sent to `…/relist`. For the organiser and managers.
+/// Requires cluster version 8.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/unpaid", tag = "box office", security(("session" = [])),
     params(IdempotencyParam),

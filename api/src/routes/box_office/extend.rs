@@ -32,7 +32,7 @@ pub async fn extend(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let order = path_id(&id, "orderId")?;
-    let hold = orders::hold(&app, order).await?.filter(|hold| hold.user != caller.signed_in.user);
+    let hold = orders::left_to_staff(&app, &caller, order).await?.filter(|hold| hold.user != caller.signed_in.user);
     let Some(show) = hold.and_then(|hold| hold.shows.first().copied()) else {
         caller.check_scope(Need::Buy)?;
         let done = idempotency::once(&app, &caller, &headers, Command::ExtendLock { order }).await??;

@@ -73,7 +73,8 @@ pub struct IssueBody<'a> {
     /// cluster version 10.
     #[schema(value_type = Option<bool>)]
     replace: Raw<'a>,
-    /// The hold to confirm, or a buyer's own order of this show. Requires cluster version 9.
+    /// The hold to confirm, or a buyer's own order of this show. For a bank transfer, send the amount that has arrived as
+    /// `total`, and the method `external`. Requires cluster version 9.
     #[schema(value_type = Option<EntityId>)]
     order_id: Raw<'a>,
     /// Your own id of the order. Events have it, so it must not be personal data. Requires cluster version 9.

@@ -2,6 +2,7 @@
 //! Requires cluster version 7.
 
 mod actions;
+mod bank_transfers;
 mod buyer_name;
 mod exchange;
 mod extend;
@@ -26,11 +27,28 @@ pub fn routes() -> ApiRoutes {
             "sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold too_many_tickets",
         ])
         .errors(&["order_cancelled order_complete order_expired order_not_found order_refunded payment_in_progress"])
+        .errors(&["repayment_due sale_ended"])
         .ends_holds()
         .route(routes!(extend::extend), Need::BuyOrSell, Load::Exempt)
         .takes_if_match()
-        .errors(&["extensions_used_up", ENDED_ORDERS])
+        .errors(&["awaits_bank_transfer extensions_used_up", ENDED_ORDERS])
         .original()
+        .route(routes!(bank_transfers::request_bank_transfer), Need::BuyOrSell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["address_not_correctable answers_required bank_transfer_not_available bank_transfers_not_permitted"])
+        .errors(&[
+            "email_required nothing_to_pay sale_suspended seller_banned show_cancelled ticket_changed",
+            ENDED_ORDERS,
+        ])
+        .route(routes!(bank_transfers::payment_request), Need::SellOrRead, Load::Exempt)
+        .errors(&["no_payment_request"])
+        .route(routes!(bank_transfers::payment_request_to_send), Need::SignIn, Load::Exempt)
+        .errors(&["no_payment_request"])
+        .route(routes!(bank_transfers::bank_transfers), Need::Sell, Load::Exempt)
+        .long_pages()
+        .route(routes!(bank_transfers::record_bank_money), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["awaits_bank_transfer order_complete"])
         .route(routes!(import::import_sales), Need::Sell, Load::Begin)
         .errors(&["all_held barcode_twice category_full category_not_found outbox_full sale_suspended seat_taken"])
         .errors(&["seat_twice seller_banned seller_not_approved show_cancelled show_not_published shows_not_ready"])

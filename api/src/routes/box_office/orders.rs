@@ -124,8 +124,8 @@ impl Named {
     }
 }
 
-/// `GET /api/shows/:id/orders/:orderId`: returns one order or hold of a show, as the list has it. For the show's staff.
-/// Requires cluster version 7.
+/// `GET /api/shows/:id/orders/:orderId`: returns one order, hold or bank transfer of a show, as the list has it. For the
+/// show's staff. Requires cluster version 7.
 #[utoipa::path(
     get, path = "/api/shows/{id}/orders/{orderId}", tag = "box office", security(("session" = [])),
     responses((status = 200, description = "The order", body = OrderView))
@@ -194,8 +194,9 @@ async fn issued_order(app: &App, caller: &Caller, show: ShowId, id: OrderId) -> 
     let seen = app.read(Consistency::Stale, |state| query::order_of_show(state, show, id)).await?;
     let order = seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
     if order.issued.is_none() {
-        let message = match order.is_hold() {
-            true => "A hold has no codes until it is confirmed",
+        let message = match order.waits_for_staff() {
+            true if order.is_hold() => "A hold has no codes until it is confirmed",
+            true => "A bank transfer has no codes until it is confirmed",
             false => "Only the buyer gets the codes of an order from the shop; send the tickets again instead",
         };
         return Err(ApiError::conflict("order_not_issued", message).log_index(seen.index));

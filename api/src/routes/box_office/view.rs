@@ -160,7 +160,7 @@ impl ShowOrder {
         })
     }
 
-    /// Returns `None` unless the order is sold or a hold, and has tickets of the show.
+    /// Returns `None` unless the order is sold, a hold or a bank transfer, and has tickets of the show.
     pub fn find(state: &Ledger, reader: Reader, id: OrderId) -> Result<Option<ShowOrder>, StoreError> {
         let order = query::order_of_show(state, reader.show, id)?;
         order.map(|order| ShowOrder::read(state, reader, (id, order))).transpose()
@@ -175,8 +175,17 @@ impl ShowOrder {
         if !query::may(state, principal, organiser, Permission::FindOrders)? {
             return Ok(None);
         }
-        ShowOrder::read_after(state, LastShow::default(), principal, Lines::OfOrganiser(organiser), (id, order))
-            .map(Some)
+        ShowOrder::of_organiser(state, principal, organiser, (id, order)).map(Some)
+    }
+
+    /// Returns an order with the lines of all the organiser's shows.
+    pub fn of_organiser(
+        state: &Ledger,
+        principal: Principal,
+        organiser: UserId,
+        order: (OrderId, Order),
+    ) -> Result<ShowOrder, StoreError> {
+        ShowOrder::read_after(state, LastShow::default(), principal, Lines::OfOrganiser(organiser), order)
     }
 
     pub fn view(&self, time: ReadTime, extensions_max: u32) -> OrderView<'_> {
@@ -224,9 +233,9 @@ pub fn respond(status: StatusCode, seen: &Reading<Option<ShowOrder>>) -> Result<
     Ok(json(status, &order.view(seen.time, seen.extensions_max), seen.index))
 }
 
-/// Returns whether staff have issued or held an order.
+/// Returns whether staff have issued an order, or it waits for them.
 pub fn is_of_box_office(order: &Order) -> bool {
-    order.issued.is_some() || order.is_hold()
+    order.issued.is_some() || order.waits_for_staff()
 }
 
 /// Responds with an issued order or a hold on all its dates. `None` unless the caller may see it as a member of staff.

@@ -105,7 +105,8 @@ pub async fn lock(
 }
 
 /// `DELETE /api/orders/:orderId`: cancels the order and releases its tickets. Also returns 204 if the order is already
-/// cancelled or expired. The show's staff release a hold in this way, which then cannot be confirmed.
+/// cancelled or expired. The show's staff release a hold or a bank transfer in this way, which then
+/// cannot be confirmed.
 #[utoipa::path(
     delete, path = "/api/orders/{id}", tag = "orders", security(("session" = [])),
     params(IdempotencyParam, IfMatchParam),
@@ -123,7 +124,7 @@ pub async fn cancel(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let (order, version) = (path_id(&id, "orderId")?, if_match(&headers)?);
-    let command = if hold(&app, order).await?.is_some() {
+    let command = if left_to_staff(&app, &caller, order).await?.is_some() {
         caller.check_scope(Need::Sell)?;
         Command::ReleaseHold { order, version, tagged: Default::default() }
     } else {
@@ -141,13 +142,16 @@ pub async fn cancel(
     Ok(marked(no_content(decided_at), replayed))
 }
 
-/// Returns an order if it is a hold. That never changes, so only a node that lacks the order contacts the leader.
-pub async fn hold(app: &App, id: OrderId) -> Result<Option<Order>, ApiError> {
+/// Returns an order if the caller can change it only as a member of staff: a hold, or another buyer's bank transfer.
+pub async fn left_to_staff(app: &App, caller: &Caller, id: OrderId) -> Result<Option<Order>, ApiError> {
+    let is_own = |order: &Order| order.user == caller.signed_in.user;
     let mut seen = app.read(Consistency::Stale, |state| query::order(state, id)).await?;
-    if seen.value.is_none() && seen.index < id.0.log_index() {
+    // Only a node that lacks the order, or may lack its bank transfer, contacts the leader.
+    let may_be_behind = |order: &Order| !is_own(order) && !order.waits_for_staff() && !order.shows.is_empty();
+    if seen.value.as_ref().map_or(seen.index < id.0.log_index(), may_be_behind) {
         seen = app.read(Consistency::Linearizable, |state| query::order(state, id)).await?;
     }
-    Ok(seen.value.filter(Order::is_hold))
+    Ok(seen.value.filter(|order| if order.bank_transfer().is_some() { !is_own(order) } else { order.is_hold() }))
 }
 
 /// Returns the entity tag of an order. It covers the seats and the policy, which can change without a new order

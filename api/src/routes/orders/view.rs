@@ -8,6 +8,7 @@ use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::id::OrderId;
 
 use crate::app::clock::ReadTime;
+use crate::model::bank_transfers::BankTransferView;
 use crate::model::line_category::LineCategory;
 use crate::model::orders::{LineView, OrderView, SeenTicket};
 use crate::model::refunds::TicketRefund;
@@ -71,7 +72,9 @@ impl<'a> OrderView<'a> {
             refund_request: None,
             expires_in_seconds: left_s,
             extensions_left: match order.status {
-                OrderStatus::Created if left_s > 0 => extensions_max.saturating_sub(order.extensions),
+                OrderStatus::Created if left_s > 0 && !order.awaits_bank_transfer() => {
+                    extensions_max.saturating_sub(order.extensions)
+                }
                 _ => 0,
             },
             server_time: rfc3339(time.now_ms),
@@ -83,6 +86,7 @@ impl<'a> OrderView<'a> {
             may_be_charged: false,
             method: order.issued.map(|issued| issued.method.into()),
             hold: order.is_hold(),
+            bank_transfer: BankTransferView::of(id, order),
             external_id: order.tagged.external_id.as_deref().map(Cow::from),
             name: None,
             email: None,
@@ -128,6 +132,9 @@ impl<'a> OrderView<'a> {
         self.from_waiting_list = details.from_waiting_list.contains(&self.id);
         self.name = details.names.get(&self.id).map(Cow::from);
         self.charged_back = details.is_charged_back(self.id);
+        if let Some(transfer) = &mut self.bank_transfer {
+            transfer.account = details.bank_accounts.get(&self.id).cloned();
+        }
         self.may_be_charged = details.may_be_charged.contains(&self.id);
         self
     }

@@ -1,7 +1,8 @@
-//! Organisers: their profile, their staff, their discounts and their events. Requires cluster version 7.
+//! Organisers: their profile, their bank account, their staff, their discounts and their events. Requires cluster version 7.
 //!
 //! `me` is the organiser for whom the caller works: their own account, unless they have joined a staff.
 
+mod bank_account;
 mod discount_bodies;
 mod discounts;
 mod feed;
@@ -25,6 +26,10 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(logo::remove_own_logo), Need::Sell, Load::Exempt)
         .route(routes!(logo::organiser_logo), Need::SignIn, Load::Exempt)
         .errors(&["file_not_found"])
+        .route(routes!(bank_account::bank_account), Need::SellOrRead, Load::Exempt)
+        .route(routes!(bank_account::set_bank_account), Need::SignIn, Load::Exempt)
+        .errors(&["bank_transfers_not_permitted"])
+        .route(routes!(bank_account::remove_bank_account), Need::SignIn, Load::Exempt)
         .route(routes!(public::show_organiser), Need::SignIn, Load::Look)
         .errors(&["user_not_found"])
         .route(routes!(profile::confirm_contact), Need::SignIn, Load::Exempt)

@@ -3,9 +3,13 @@
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{ChangeFields, DateDetails, ShowChange};
-use holdfast_ledger::entities::{Question, Show, ShowDetails, ShowFields, ShowStatus, TaxRate, TaxRateError};
+use holdfast_ledger::entities::{
+    BankTerms, Question, Show, ShowDetails, ShowFields, ShowStatus, TaxRate, TaxRateError,
+};
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::limits::{CAPACITY_MAX, DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX};
+use holdfast_ledger::limits::{
+    CAPACITY_MAX, DAYS_TO_PAY_MAX, DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX,
+};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -54,6 +58,11 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<u32>, maximum = 1_000_000)]
     capacity: Raw<'a>,
+    /// Lets buyers pay by bank transfer, and `null` ends that. The organiser needs an operator's permission. Requires
+    /// cluster version 11.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<BankTermsBody>)]
+    bank_transfer: Raw<'a>,
     /// `true`: the checkout asks for the buyer's name. It stands for the first question of kind `name` per `order`.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
@@ -138,6 +147,22 @@ pub struct ShowBody<'a> {
 
 impl Members for ShowBody<'_> {}
 
+/// The terms of a show's bank transfers. An omitted field keeps its value.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewBankTerms)]
+#[serde(rename_all = "camelCase")]
+struct BankTermsBody<'a> {
+    /// 7 by default.
+    #[serde(borrow)]
+    #[schema(value_type = Option<u32>, minimum = 1, maximum = 60)]
+    days_to_pay: Raw<'a>,
+    /// The share of each category that may await a transfer; 25 by default.
+    #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
+    percent_max: Raw<'a>,
+}
+
+impl Members for BankTermsBody<'_> {}
+
 impl ShowBody<'_> {
     /// Returns the details and the currency of a new show.
     pub fn new_show(&self) -> Result<(DateDetails, Currency, ShowFields), ApiError> {
@@ -154,7 +179,10 @@ impl ShowBody<'_> {
         date.extras.asks_name |= questions.take_if(|questions| *questions == [Question::implied()]).is_some();
         let tax_rate = tax_rate(filled(self.tax_rate), &mut errors).filter(|rate| *rate != TaxRate::ZERO);
         let capacity = self.capacity(&mut errors).flatten();
-        errors.settle(currency.map(|currency| (date, currency, ShowFields { tax_rate, questions, capacity })))
+        let bank_transfer = self.bank_terms(None, &mut errors).flatten();
+        errors.settle(
+            currency.map(|currency| (date, currency, ShowFields { tax_rate, questions, capacity, bank_transfer })),
+        )
     }
 
     /// Returns this change of a show.
@@ -186,6 +214,7 @@ impl ShowBody<'_> {
             tax_rate,
             questions,
             capacity: self.capacity(&mut errors).filter(|capacity| *capacity != show.capacity()),
+            bank_transfer: self.bank_terms(show.bank_terms(), &mut errors).filter(|terms| *terms != show.bank_terms()),
             is_correction: is_correction.then_some(()),
             sale_has_followed: (all_dates && moved_sale_ms.is_some()).then_some(()),
             ..ChangeFields::default()
@@ -219,6 +248,18 @@ impl ShowBody<'_> {
 
     fn capacity(&self, errors: &mut FieldErrors) -> Option<Option<u32>> {
         fields::changed(self.capacity, |raw| raw.and_then(|_| errors.number(raw, "capacity", 0..=CAPACITY_MAX)))
+    }
+
+    fn bank_terms(&self, saved: Option<BankTerms>, errors: &mut FieldErrors) -> Option<Option<BankTerms>> {
+        let saved = saved.unwrap_or_default();
+        let read = |sent: BankTermsBody, errors: &mut FieldErrors| {
+            let mut number = |raw: Raw, field, max| raw.and_then(|_| errors.number(raw, field, 1..=max));
+            Some(BankTerms {
+                days_to_pay: number(sent.days_to_pay, "daysToPay", DAYS_TO_PAY_MAX).unwrap_or(saved.days_to_pay),
+                percent_max: number(sent.percent_max, "percentMax", 100).unwrap_or(saved.percent_max),
+            })
+        };
+        fields::changed(self.bank_transfer, |raw| errors.object("bankTransfer", raw?, read))
     }
 
     fn currency(&self) -> Option<Currency> {

@@ -2,8 +2,9 @@
 
 use axum::extract::State;
 use axum::response::Response;
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Category, Permission, ShowStatus};
+use holdfast_ledger::entities::{BankAccess, BankOffer, Category, Order, OrderStatus, Permission, ShowStatus};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query::{self, KnownCode};
@@ -25,9 +26,10 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, Limited, PathText, QueryOf, ReadQuery, idempotency};
+use crate::model::bank_transfers::BankOfferView;
 use crate::model::days::DayView;
 use crate::model::discounts::ShowDiscountView;
-use crate::model::shows::ShowView;
+use crate::model::shows::{CategoryView, ShowView};
 use crate::routes::price_codes::{Audience, CodeQuery, discount_in};
 use crate::versions;
 use crate::wire::error::ApiError;
@@ -46,6 +48,8 @@ pub struct Detailed {
     is_staff: bool,
     sees_codes: bool,
     has_discounts: bool,
+    /// Present if the show has terms for bank transfers.
+    bank_access: Option<BankAccess>,
     /// The reader's code, if it is that of a discount.
     known: Option<KnownCode>,
     now_ms: u64,
@@ -74,6 +78,7 @@ impl Detailed {
         Ok(Some(Detailed {
             has_discounts: query::has_discounts(state, &show, now_ms)?,
             known: None,
+            bank_access: show.bank_terms().and(show.organiser).map(|it| state.bank_access(it)).transpose()?,
             stocked: StockedShow { id, show, availability, own: None },
             categories,
             seller,
@@ -111,6 +116,19 @@ impl Detailed {
         Ok(self)
     }
 
+    fn offer(&self) -> Option<BankOffer<'_>> {
+        let StockedShow { id, show, .. } = &self.stocked;
+        Some(BankOffer { id: *id, show, access: self.bank_access.as_ref()?, categories: &self.categories })
+    }
+
+    /// Returns what the buyer of an unpaid order of this show would get for requesting a bank transfer.
+    pub fn bank_offer(&self, state: &Ledger, order: &Order) -> Result<Option<BankOfferView>, StoreError> {
+        let is_open = order.status == OrderStatus::Created && order.total_minor() > 0 && !order.awaits_bank_transfer();
+        let Some(offer) = self.offer().filter(|_| is_open) else { return Ok(None) };
+        let pay_by_ms = query::bank_offer_for_order(state, &offer, order, self.now_ms)?;
+        Ok(Some(BankOfferView { pay_by: pay_by_ms.ok().map(rfc3339), reason: pay_by_ms.err().map(Into::into) }))
+    }
+
     /// Returns the show as its reader sees it, who has given `code`.
     pub fn view(&self, code: Option<&str>) -> ShowView<'_> {
         let mut view = ShowView::new(&self.stocked);
@@ -137,7 +155,13 @@ impl Detailed {
             let (show, all) = (&self.stocked.show, self.categories.iter().map(|(_, row)| row));
             view.free = show.stock_of(all, |row| audience.sees(row) && !show.is_after_days(row.days, now_ms)).free;
         }
-        view.categories = Some(seen.map(|(id, row)| audience.category(*id, row, &self.stocked.show)).collect());
+        let offer = self.offer();
+        view.bank_obstacle = offer.as_ref().and_then(|offer| offer.pay_by_ms(now_ms).err()).map(Into::into);
+        let categories = seen.map(|(id, row)| CategoryView {
+            bank_transfers_left: offer.as_ref().map(|offer| offer.left_in(row)),
+            ..audience.category(*id, row, &self.stocked.show)
+        });
+        view.categories = Some(categories.collect());
         view
     }
 

@@ -4,13 +4,14 @@ use std::borrow::Cow;
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::entities::{Show, ShowStatus, Stock};
+use holdfast_ledger::entities::{BankTerms, Show, ShowStatus, Stock};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::outcome::Closed;
 use holdfast_ledger::query::{self, Availability};
 use holdfast_ledger::storage::store::StoreError;
 
 use crate::app::{App, Ledger};
+use crate::model::bank_transfers::BankTermsView;
 use crate::model::shows::{MoveView, OwnStock, PicturePaths, SaleClosed, ShowKind, ShowView, StatusView};
 
 /// A show with its stock, read from one state.
@@ -53,6 +54,10 @@ impl<'a> ShowView<'a> {
             ends_at: show.extras.ends_ms.map(rfc3339),
             day_times: Vec::new(),
             capacity: show.capacity(),
+            bank_transfer: show
+                .bank_terms()
+                .map(|BankTerms { days_to_pay, percent_max }| BankTermsView { days_to_pay, percent_max }),
+            bank_obstacle: None,
             doors_at: details.doors_ms.map(rfc3339),
             sale_starts_at: details.sale_starts_ms.map(rfc3339),
             sale_ends_at: details.sale_ends_ms.map(rfc3339),

@@ -13,6 +13,7 @@ use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 
 mod answer_refusals;
+mod bank_refusals;
 pub mod code_groups;
 mod discount_refusals;
 mod organiser_refusals;
@@ -22,6 +23,7 @@ mod room_refusals;
 mod show_refusals;
 mod transfer_refusals;
 
+pub use bank_refusals::BankObstacleName;
 pub use price_refusals::PriceClosed;
 pub use refusals::{field_error, payment_refused, refused};
 pub use transfer_refusals::obstacle_message;

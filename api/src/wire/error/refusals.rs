@@ -3,7 +3,7 @@
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::limits::ORGANISER_WEBHOOKS_MAX;
-use holdfast_ledger::outcome::{Bound, Closed, DiscountRefusal, Field, PayoutRefusal, Refusal};
+use holdfast_ledger::outcome::{BankRefusal, Bound, Closed, DiscountRefusal, Field, PayoutRefusal, Refusal};
 use http::StatusCode;
 
 use super::{ApiError, FieldError, NOT_AUTHORIZED, NOT_FOUND, show_refusals as shows};
@@ -67,7 +67,9 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         NothingToCorrect => {
             (StatusCode::CONFLICT, "The order has no receipt, or no answer or name that its receipt prints")
         }
-        NotOnInvoice => (StatusCode::CONFLICT, "Only an order on invoice can be ended as not paid"),
+        NotOnInvoice => {
+            (StatusCode::CONFLICT, "Only an order on invoice, or a confirmed bank transfer, can be ended as not paid")
+        }
         RefundsOwed => {
             (StatusCode::CONFLICT, "Your buyers still wait for refunds. Erase the account once they have them")
         }
@@ -132,6 +134,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         NotAGuest => (StatusCode::CONFLICT, "This is only for guests; an account is changed by its owner"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
         Answer(refusal) => super::answer_refusals::status_and_message(refusal),
+        Bank(refusal) => super::bank_refusals::status_and_message(refusal),
         Discount(refusal) => super::discount_refusals::status_and_message(refusal),
         Organiser(refusal) => super::organiser_refusals::status_and_message(refusal),
         Transfer(refusal) => super::transfer_refusals::status_and_message(refusal),
@@ -259,6 +262,7 @@ pub fn field_error(refusal: &Refusal) -> FieldError {
         Refusal::Payout(PayoutRefusal::SellsAfterStart) => Some("sellsAfterStart".into()),
         Refusal::Payout(PayoutRefusal::EventFixed) => Some("eventName".into()),
         Refusal::Price(refusal) => super::price_refusals::field(refusal).map(Into::into),
+        Refusal::Bank(refusal) => super::bank_refusals::field(refusal).map(Into::into),
         Refusal::Discount(refusal) => super::discount_refusals::field(refusal),
         Refusal::EmailRequired => Some("email".into()),
         Refusal::Answer(refusal) => Some(super::answer_refusals::field(refusal).into()),
@@ -293,6 +297,7 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         Refusal::Discount(DiscountRefusal::TotalTooSmall { minimum_minor, currency }) => {
             error.member("minimum", &Price::new(*minimum_minor, *currency)).member("currency", currency)
         }
+        Refusal::Bank(BankRefusal::NotAvailable(obstacle)) => super::bank_refusals::with_members(error, *obstacle),
         Refusal::Room(refusal) => super::room_refusals::with_members(error, refusal),
         Refusal::Price(refusal) => super::price_refusals::with_members(error, refusal),
         Refusal::TicketNotFound { ticket }

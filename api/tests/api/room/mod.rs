@@ -4,6 +4,6 @@ use holdfast_testkit::room::*;
 
 mod fairness;
 mod pace;
-mod passes;
+pub mod passes;
 mod probe;
 mod waiting;

@@ -8,6 +8,7 @@
 //!   that a waiting party fits is not free, and the limits of prices apply.
 //! - The address is for a hold, or for a guest who has none yet. It is ignored if the guest has another seller's tickets.
 //! - A repeated command changes nothing. One with another method or external id is rejected.
+//! - Since version 11, it confirms a bank transfer, unless its event is over or staff have recorded that its money goes back.
 //!
 //! Stories: "a hold is confirmed or released", "a late confirmation needs free stock", "staff confirm a buyers order".
 
@@ -17,15 +18,13 @@ use super::correct_buyer_email::is_guest_of_only;
 use super::issue_tickets::{check_published, check_seat, checked_buyer, complete, has_room, released};
 use crate::command::{Confirmation, IssueFields};
 use crate::commands::accounts::set_guest_email;
-use crate::entities::{
-    CancelReason, Holding, IssueMethod, Issued, Order, OrderStatus, Payment, PaymentStatus, Permission, Ticket,
-};
+use crate::commands::payments::record_authorized::is_over;
+use crate::entities::{CancelReason, Holding, IssueMethod, Issued, Order, OrderStatus, Permission, Ticket};
 use crate::entry::{Caller, Decided, Entry, Stop, settle};
 use crate::id::{CategoryId, OrderId, ShowId};
-use crate::outcome::{Field, Refusal, Reply};
+use crate::outcome::{BankRefusal, Closed, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
-use crate::storage::tables::Table;
 
 /// The positions of an order's lines in each standing category.
 type StandingLines = BTreeMap<CategoryId, Vec<usize>>;
@@ -56,6 +55,9 @@ pub(crate) fn run<S: Write>(
     let tickets = confirmable_tickets(entry, (id, &order), show_id, method)?;
     if tagged.total.is_some_and(|seen| seen.compared_with(order.total_minor(), order.currency).is_ne()) {
         return Err(Refusal::CounterPriceChanged { price_minor: order.total_minor(), currency: order.currency }.into());
+    }
+    if order.bank_transfer().is_some() {
+        check_bank_transfer(entry, &order, show_id, &tickets)?;
     }
     if is_late {
         let standing = check_still_free(entry, (id, &order), show_id, &tickets)?;
@@ -92,19 +94,32 @@ fn confirmable_tickets<S: Write>(
     method: IssueMethod,
 ) -> Result<Vec<Ticket>, Stop> {
     let tickets = entry.tickets_of(order)?;
-    if tickets.iter().any(|ticket| ticket.show != Some(show) || ticket.allocation.is_none() || ticket.is_listing()) {
+    if tickets.iter().any(|ticket| !ticket.is_sold_by_organiser_of(show)) {
         return Err(Refusal::Invalid { field: Field::Order }.into());
     }
     if method == IssueMethod::Complimentary && order.total_minor() > 0 {
         return Err(Refusal::Invalid { field: Field::Method }.into());
     }
-    for payment in &order.payments {
-        let payment: Payment = entry.state.row_required(Table::Payments, payment.as_bytes())?;
-        if !matches!(payment.status, PaymentStatus::Declined | PaymentStatus::Voided) {
-            return Err(Refusal::PaymentInProgress { order: id }.into());
+    entry.check_no_open_payment(id, order)?;
+    Ok(tickets)
+}
+
+/// Checks that transferred money, which may come many days after the lock, can still buy its tickets.
+fn check_bank_transfer<S: Write>(
+    entry: &mut Entry<S>,
+    order: &Order,
+    show: ShowId,
+    tickets: &[Ticket],
+) -> Result<(), Stop> {
+    if order.bank_money_due() > 0 {
+        return Err(BankRefusal::RepaymentDue.into());
+    }
+    for ticket in tickets {
+        if is_over(entry, ticket)? {
+            return Err(Refusal::NotOnSale { show, reason: Closed::Ended }.into());
         }
     }
-    Ok(tickets)
+    Ok(())
 }
 
 /// Checks that the stock of an expired order can be sold to its buyer.

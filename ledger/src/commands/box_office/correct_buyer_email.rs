@@ -53,7 +53,7 @@ pub(crate) fn run<S: Write>(
 }
 
 /// Returns whether a user is a guest who has nothing but orders of one seller.
-pub(super) fn is_guest_of_only<S: Write>(
+pub(crate) fn is_guest_of_only<S: Write>(
     entry: &mut Entry<S>,
     guest: UserId,
     seller: Option<UserId>,

@@ -107,7 +107,7 @@ pub(super) fn new_buyer<S: Write>(
 }
 
 /// Checks what staff say about a buyer, and returns the name as it is stored.
-pub(super) fn checked_buyer(name: &str, address: Option<&str>, tagged: &IssueFields) -> Result<String, Refusal> {
+pub(crate) fn checked_buyer(name: &str, address: Option<&str>, tagged: &IssueFields) -> Result<String, Refusal> {
     let name = checked_name(name)?;
     if address.is_some_and(|address| !email::is_plausible(address)) {
         return Err(Refusal::Invalid { field: Field::Email });
@@ -155,7 +155,7 @@ pub(super) fn check_open<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show
     Ok(())
 }
 
-pub(super) fn check_published<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show) -> Result<(), Stop> {
+pub(crate) fn check_published<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show) -> Result<(), Stop> {
     let organiser = show.organiser.ok_or(Refusal::ShowNotFound)?;
     let closed = match show.status {
         ShowStatus::Draft => Some(Closed::Draft),

@@ -2,6 +2,7 @@
 //!
 //! Its tickets go back, and a credit note cancels what is left of the invoice. Nothing counts as repaid: the amount
 //! leaves the till in which the invoice was issued.
+//! Since version 11, it also ends a bank transfer that staff have confirmed by mistake.
 //!
 //! Story: "a claim ends without money".
 
@@ -13,7 +14,9 @@ use crate::storage::store::Write;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, (show, id): (ShowId, OrderId)) -> Decided {
     let order = entry.order_of_show(caller, (show, id), Permission::Refunds)?;
-    if order.issued.is_none_or(|issued| issued.method != IssueMethod::Invoice) {
+    let may_be_unpaid =
+        |method| method == IssueMethod::Invoice || method == IssueMethod::External && order.bank_transfer().is_some();
+    if !order.issued.is_some_and(|issued| may_be_unpaid(issued.method)) {
         return Err(Refusal::NotOnInvoice.into());
     }
     let all: Vec<_> = order.lines.iter().map(|line| (line.ticket, u64::MAX)).collect();

@@ -1,6 +1,8 @@
 //! `ReleaseHold`: ends a hold for good. By staff who may issue. Since version 9 of the cluster.
 //!
 //! A hold that has expired is released too, so that a confirmation which arrives later is rejected.
+//! Since version 11, staff release a bank transfer in the same way. Its reason is `Operator`, because its buyer has not
+//! chosen that.
 //!
 //! Story: "a hold is confirmed or released".
 
@@ -19,10 +21,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if version.is_some_and(|version| version != order.version) {
         return Err(Refusal::VersionMismatch { version: order.version }.into());
     }
+    let reason = if order.bank_transfer().is_some() { CancelReason::Operator } else { CancelReason::Buyer };
     if order.status == OrderStatus::Created {
-        entry.cancel_order(id, &mut order, CancelReason::Buyer)?;
+        entry.cancel_order(id, &mut order, reason)?;
     } else {
-        let released = OrderStatus::Cancelled(CancelReason::Buyer);
+        let released = OrderStatus::Cancelled(reason);
         entry.update_order(id, &mut order, EventType::OrderUpdated, |order| order.status = released)?;
     }
     Ok(Reply::Order { order: id, version: order.version })

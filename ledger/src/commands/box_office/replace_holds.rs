@@ -3,7 +3,7 @@
 //!
 //! - The old holds are released first. So the new order can have their seats, and their share of a price's limit.
 //! - A waiting party that fits only after that release gets what the new order leaves.
-//! - If the new order is rejected, the old holds stay as they were.
+//! - If the new order is rejected, the old holds stay as they were. So does one that awaits a bank transfer.
 //! - They are among the organiser's newest orders with that id, and together have at most the tickets of one order.
 //!
 //! Story: "a hold is extended or replaced".
@@ -51,7 +51,12 @@ fn live_holds<S: Write>(
     show: ShowId,
     prefix: &[u8],
 ) -> Result<Vec<(OrderId, Order)>, StoreError> {
-    let is_live = |order: &Order| order.is_hold() && order.status == OrderStatus::Created && order.shows == [show];
+    let is_live = |order: &Order| {
+        order.is_hold()
+            && order.status == OrderStatus::Created
+            && order.shows == [show]
+            && !order.awaits_bank_transfer()
+    };
     let mut holds = Vec::new();
     for id in entry.state.newest_under(Table::OrdersByExternalId, prefix, SEARCHED_MAX)?.into_iter().map(OrderId) {
         let order = entry.order_required(id)?;

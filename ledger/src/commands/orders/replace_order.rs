@@ -3,7 +3,8 @@
 //!
 //! - The old orders are cancelled first. So the new one can have their seats, and they count against no limit.
 //! - If the new order is rejected, the old ones stay as they were.
-//! - An order stays if its payment is in progress, if staff hold it, or if it is an offer from a waiting list.
+//! - An order stays if its payment is in progress, if it awaits a bank transfer, if staff hold it, or if it is an offer
+//!   from a waiting list.
 //!
 //! Story: "a new choice replaces the unpaid order".
 

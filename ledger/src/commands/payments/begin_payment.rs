@@ -7,6 +7,7 @@
 //! - After a decline, another attempt may follow while the lock lives, as often as the policy allows.
 //! - A guest needs an address. If the show, date or seat of a ticket has changed, the payment is rejected once.
 //! - The questions that were required at the lock need answers. These can come with the payment.
+//! - An order that awaits a bank transfer is rejected.
 //! - The return URL is erased with the token. The proposer checks its origin, because a node's flags may allow one.
 //!
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "two tabs",
@@ -18,7 +19,7 @@ use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::{OrderId, PaymentId};
 use crate::limits::ORDER_PAYMENTS_MAX;
-use crate::outcome::{Field, Refusal, Reply};
+use crate::outcome::{BankRefusal, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
 use crate::validate::check_provider_text;
@@ -41,6 +42,7 @@ pub(crate) fn run<S: Write>(
         return Err(Refusal::NotOwner.into());
     }
     match (order.status, order.payments.last()) {
+        (OrderStatus::Created, _) if order.awaits_bank_transfer() => return Err(BankRefusal::Awaited.into()),
         (OrderStatus::Created, _) => {}
         (OrderStatus::AwaitingPayment | OrderStatus::Complete, Some(payment)) => {
             return Ok(Reply::Payment { payment: *payment, order: id });

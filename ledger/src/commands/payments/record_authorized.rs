@@ -108,7 +108,7 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
 }
 
 /// Returns whether a ticket's event has ended, and its sale too, or the last day that it names.
-fn is_over<S: Write>(entry: &mut Entry<S>, ticket: &Ticket) -> Result<bool, StoreError> {
+pub(crate) fn is_over<S: Write>(entry: &mut Entry<S>, ticket: &Ticket) -> Result<bool, StoreError> {
     let now_ms = entry.now_ms();
     if ticket.day_spans.last().and_then(|day| day.ends_ms).is_some_and(|ends_ms| ends_ms <= now_ms) {
         return Ok(true);

@@ -6,6 +6,7 @@
 //! - Otherwise it is kept as a lost charge. It is refunded if the ledger has its order. If not, an operator decides,
 //!   because the buyer may hold a ticket that the ledger has lost.
 //! - Since version 11, a charge that is refunded also gets a lost payment, so its buyer is notified as of late money.
+//! - It never pays for an order with a bank transfer, because that money may be on its way too.
 //!
 //! A repeated command changes nothing.
 //!
@@ -51,7 +52,7 @@ pub(crate) fn run<S: Write>(
             }
             last = (row.status == PaymentStatus::Requested && row.intent_id.is_none()).then_some(*payment);
         }
-        if (amount_minor, currency) == (order.total_minor(), order.currency) {
+        if (amount_minor, currency) == (order.total_minor(), order.currency) && order.bank_transfer().is_none() {
             if let Some(payment) = last {
                 record_intent::run(entry, caller, payment, intent_id)?;
                 return Ok(Reply::Payment { payment, order: id });

@@ -15,6 +15,7 @@
 //! - Since version 8, the periods of prices follow a new start or zone, and categories follow a new tax rate.
 //! - Since version 9, it can replace the show's questions. A published show hides those that are left out.
 //! - Since version 11, it can set the capacity that standing categories share. `days.rs` has the rules.
+//! - Since version 11, it can set the terms of bank transfers. Orders that await one keep their deadlines.
 //! - `other_dates.rs` has what the other dates get.
 //!
 //! Stories: "a new name is a correction", "a new city is a move", "all coming dates change or none",
@@ -93,10 +94,13 @@ pub(crate) fn run<S: Write>(
         }
         let capacity = tagged.capacity.map(|new| target.value(&show.capacity(), &new, &other.capacity()));
         let capacity = capacity.filter(|capacity| *capacity != other.capacity());
+        let bank_transfer = tagged.bank_transfer.map(|new| target.value(&show.bank_terms(), &new, &other.bank_terms()));
+        let bank_transfer = bank_transfer.filter(|terms| *terms != other.bank_terms());
         let tagged = ChangeFields {
             tax_rate,
             questions,
             capacity,
+            bank_transfer,
             is_correction: tagged.is_correction,
             ..ChangeFields::default()
         };
@@ -104,6 +108,7 @@ pub(crate) fn run<S: Write>(
         let is_same = (&date.details, &date.extras) == (&other.details, &other.extras)
             && tax_rate.is_none()
             && capacity.is_none()
+            && bank_transfer.is_none()
             && tagged.questions.is_none();
         if is_same && date.production.is_none_or(|wanted| Some(wanted) == other.production()) {
             continue;
@@ -142,6 +147,8 @@ fn check<S: Write>(
     check_show(details)?;
     check_extras(&date.extras, starts_ms)?;
     days::check_show(entry, (id, show), &date, tagged.capacity.flatten())?;
+    let bank_terms = tagged.bank_transfer.flatten().filter(|terms| Some(*terms) != show.bank_terms());
+    entry.check_bank_terms(show.organiser.unwrap_or_default(), bank_terms)?;
     let has_other_name = is_published && normalised(&was.name) != normalised(&details.name);
     check_tax_rate(tagged.tax_rate.unwrap_or_default())?;
     let is_elsewhere = identity::is_move(show, details, &date.extras.address, entry.state.meta.version);
@@ -228,6 +235,7 @@ fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, mess
         show.tagged.tax_rate = checked.tagged.tax_rate.or(show.tagged.tax_rate).filter(|rate| *rate != TaxRate::ZERO);
         show.tagged.questions = checked.questions;
         show.tagged.capacity = checked.tagged.capacity.unwrap_or(show.tagged.capacity);
+        show.tagged.bank_transfer = checked.tagged.bank_transfer.unwrap_or(show.tagged.bank_transfer);
         if is_renamed && !show.past.names.contains(&name) {
             show.past.names.push(name.clone());
         }

@@ -37,6 +37,7 @@ pub(crate) fn run<S: Write>(
     check_show(details)?;
     check_tax_rate(tagged.tax_rate.unwrap_or_default())?;
     super::days::check_capacity(tagged.capacity)?;
+    entry.check_bank_terms(user, tagged.bank_transfer)?;
     check_extras(extras, details.starts_ms)?;
     let questions = tagged.questions.clone().filter(|questions| !questions.is_empty());
     check_questions(questions.as_deref().unwrap_or_default())?;

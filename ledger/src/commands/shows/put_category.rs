@@ -185,6 +185,7 @@ fn checked(show: ShowId, currency: Currency, new: &NewCategory) -> Result<Catego
         told_of_resale: Default::default(),
         days: None,
         days_changed_ms: None,
+        awaiting_transfer: 0,
         share: None,
     })
 }

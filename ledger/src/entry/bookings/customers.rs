@@ -1,26 +1,56 @@
 //! The customer on an order's receipts. Since version 10 of the cluster.
 //!
-//! It consists of the answers to the seller's questions for the receipt, or else is the name of an order on invoice. It is
-//! stored at the sale, or when it is first given afterwards. From then on, only an erasure changes it. Since version
+//! It consists of the answers to the seller's questions for the receipt, or else is the name of an order on invoice or of a
+//! bank transfer. It is stored at the sale, or when it is first given afterwards. From then on, only an erasure changes it. Since version
 //! 11, staff can add a correction.
 //!
 //! Stories: "a receipt keeps its customer", "staff correct a receipt".
 
 use crate::entities::{
     Booking, BookingKind, BookingMethod, Customer, CustomerCorrection, CustomerFields, CustomerLine, Order, Question,
+    Show,
 };
 use crate::entry::Entry;
 use crate::id::{ID_BYTES, OrderId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::query;
+use crate::state::State;
 use crate::storage::keys;
-use crate::storage::store::{StoreError, Write};
+use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
 
 /// Returns the sales that have a receipt.
 fn receipts(bookings: &[Booking]) -> impl Iterator<Item = &Booking> {
     bookings.iter().filter(|booking| booking.kind == BookingKind::Sale && booking.receipt.is_some())
+}
+
+/// Returns the answers to the questions of these shows for the receipt, in the order of the questions. Without any, it
+/// returns the order's name if the document `uses_name`.
+pub(crate) fn customer_lines<'a, S: Read>(
+    state: &State<S>,
+    (id, order): (OrderId, &Order),
+    shows: impl IntoIterator<Item = &'a Show>,
+    uses_name: bool,
+) -> Result<Vec<CustomerLine>, StoreError> {
+    let mut asked: Vec<&Question> = Vec::new();
+    for question in shows.into_iter().flat_map(Show::stored_questions) {
+        if question.tagged.on_receipt.is_some() && asked.iter().all(|other| other.id != question.id) {
+            asked.push(question);
+        }
+    }
+    let mut lines = Vec::new();
+    if !asked.is_empty() {
+        let answers = state.answers(order.user, id)?;
+        lines.extend(asked.into_iter().filter_map(|question| {
+            let value = answers.get(&question.id, None)?.value.clone();
+            Some(CustomerLine { label: Some(question.label.clone()), value })
+        }));
+    }
+    if lines.is_empty() && uses_name {
+        lines.extend(state.buyer_name(order.user, id)?.map(|value| CustomerLine { label: None, value }));
+    }
+    Ok(lines)
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -67,35 +97,17 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    /// Returns the answers to a seller's questions for the receipt, in the order of the questions, or else the name of
-    /// an order on invoice.
+    /// Returns the customer that a sale's receipt would get now.
     pub fn present_customer(
         &mut self,
         id: OrderId,
         order: &Order,
         sale: &Booking,
     ) -> Result<Vec<CustomerLine>, StoreError> {
-        let mut asked: Vec<Question> = Vec::new();
-        for show in &order.shows {
-            let show = self.show_required(*show)?;
-            for question in show.stored_questions().iter().filter(|_| show.organiser == Some(sale.seller)) {
-                if question.tagged.on_receipt.is_some() && asked.iter().all(|other| other.id != question.id) {
-                    asked.push(question.clone());
-                }
-            }
-        }
-        let mut lines = Vec::new();
-        if !asked.is_empty() {
-            let answers = self.state.answers(order.user, id)?;
-            lines.extend(asked.into_iter().filter_map(|question| {
-                let value = answers.get(&question.id, None)?.value.clone();
-                Some(CustomerLine { label: Some(question.label), value })
-            }));
-        }
-        if lines.is_empty() && sale.method == BookingMethod::Invoice {
-            lines.extend(self.state.buyer_name(order.user, id)?.map(|value| CustomerLine { label: None, value }));
-        }
-        Ok(lines)
+        order.shows.iter().try_for_each(|show| self.show_required(*show).map(drop))?;
+        let shows = order.shows.iter().filter_map(|show| self.cached.shows.peek(*show.as_bytes()));
+        let uses_name = sale.method == BookingMethod::Invoice || order.bank_transfer().is_some();
+        customer_lines(self.state, (id, order), shows.filter(|show| show.organiser == Some(sale.seller)), uses_name)
     }
 
     /// Makes these lines the correction of a sale's receipt, and returns `false` if it shows them already.

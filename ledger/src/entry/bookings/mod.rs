@@ -10,6 +10,7 @@ mod refunds;
 
 use std::collections::BTreeMap;
 
+pub(crate) use customers::customer_lines;
 pub(crate) use refunds::Posting;
 
 use crate::entities::{
@@ -107,6 +108,12 @@ impl BookedOrder {
         let sale = |seller| self.booking((seller, BookingKind::Sale), sold_ms, |line| Some(line.price_minor));
         self.sellers().into_iter().filter_map(sale).collect()
     }
+}
+
+/// Returns the sale that an unpaid order of one seller would be, with its tax.
+pub(crate) fn expected_sale(id: OrderId, order: &Order, tickets: &[Ticket], at_ms: u64) -> Booking {
+    let booked = BookedOrder { method: BookingMethod::External, ..BookedOrder::new(id, order, tickets, Vec::new()) };
+    booked.sales(at_ms).swap_remove(0)
 }
 
 fn method_of(order: &Order) -> BookingMethod {

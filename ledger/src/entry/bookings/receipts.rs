@@ -1,7 +1,7 @@
 //! Numbers receipts and credit notes. The entry that books the money takes the number, so no failover or retry leaves
 //! a gap or takes one twice.
 
-use crate::entities::{Booking, Issuer, Profile, ProfileDetails, ReceiptCounter};
+use crate::entities::{Booking, Issuer, ReceiptCounter};
 use crate::entry::Entry;
 use crate::id::{OrderId, UserId};
 use crate::planted::{Bug, at_work};
@@ -27,13 +27,13 @@ impl<S: Write> Entry<'_, S> {
     }
 
     fn issuer_now(&self, seller: UserId) -> Result<Option<Issuer>, StoreError> {
-        let Some(Profile { details, mut tagged, .. }) = query::profile(self.state, seller)? else { return Ok(None) };
+        let Some(mut issuer) = query::profile(self.state, seller)?.map(Issuer::from) else { return Ok(None) };
+        let tagged = &mut issuer.tagged;
         if tagged.language.is_none() {
             tagged.language = query::branding(self.state)?.languages().first().copied();
         }
         tagged.says_online = self.has(Feature::ReceiptCustomers).then_some(());
-        let ProfileDetails { name, legal_name, address, tax_number, .. } = details;
-        Ok(Some(Issuer { name, legal_name, address, tax_number, tagged }))
+        Ok(Some(issuer))
     }
 
     /// Takes the seller's next number. Receipts share the row of an issuer until the profile changes.

@@ -29,6 +29,7 @@ impl<S: Write> Entry<'_, S> {
             Command::ConfirmHold { confirmation, .. } => Some(confirmation.show),
             Command::RefundShowOrder { show, .. }
             | Command::RecordRepaid { show, .. }
+            | Command::RecordBankMoney { show, .. }
             | Command::RecordUnpaid { show, .. }
             | Command::WithdrawClaim { claims: Claims::OfBoxOffice(show), .. }
             | Command::RelistRefunded { show, .. }
@@ -37,6 +38,7 @@ impl<S: Write> Entry<'_, S> {
             | Command::ResendOrder { show, .. } => Some(*show),
             Command::ExtendHold { order, .. }
             | Command::ReleaseHold { order, .. }
+            | Command::RequestBankTransfer { order, .. }
             | Command::CorrectReceipts { order, .. }
             | Command::SetBuyerName { order, .. }
             | Command::SetAnswers { order, .. } => self.order(*order)?.and_then(|order| order.shows.first().copied()),

@@ -21,6 +21,11 @@ impl Order {
     pub fn is_sold(&self) -> bool {
         matches!(self.status, OrderStatus::Complete | OrderStatus::Refunded)
     }
+
+    /// Returns whether only staff can complete the order, or could. They see it before it is sold, and can release it.
+    pub fn waits_for_staff(&self) -> bool {
+        self.is_hold() || self.bank_transfer().is_some()
+    }
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -44,11 +49,11 @@ impl<S: Write> Entry<'_, S> {
         Ok(self.order(id)?.filter(|order| order.is_sold() && order.issued.is_some() && !order.shows.is_empty()))
     }
 
-    /// Returns a hold, for staff who may issue its tickets. It has expired if it was due.
+    /// Returns a hold or a bank transfer, for staff who may issue its tickets. It has expired if it was due.
     pub fn permitted_hold(&mut self, caller: &Caller, id: OrderId) -> Result<Order, Stop> {
         caller.user()?;
         let order = self.order(id)?.ok_or(Refusal::OrderNotFound)?;
-        let show = order.shows.first().copied().filter(|_| order.is_hold()).ok_or(Refusal::NotOwner)?;
+        let show = order.shows.first().copied().filter(|_| order.waits_for_staff()).ok_or(Refusal::NotOwner)?;
         self.permitted_show(caller, show, Permission::Issue)?;
         self.reclaim_user(order.user)?;
         Ok(self.order_required(id)?)

@@ -59,15 +59,16 @@ impl<S: Write> Entry<'_, S> {
         self.list_repayments(id, order, &book.refunds)
     }
 
-    /// Lists an issued order under each show for whose tickets it is owed money.
+    /// Lists an issued order or a bank transfer under each show for whose tickets it is owed money.
     pub fn list_repayments(
         &mut self,
         id: OrderId,
         order: &Order,
         refunds: &[(RefundId, OrderRefund)],
     ) -> Result<(), StoreError> {
-        for show in order.shows.iter().filter(|_| order.issued.is_some()) {
-            let is_due = refunds.iter().any(|(_, it)| it.status == RefundStatus::Owed && it.concerns(*show));
+        for show in order.shows.iter().filter(|_| order.issued.is_some() || order.bank_transfer().is_some()) {
+            let is_due = order.bank_money_due() > 0
+                || refunds.iter().any(|(_, it)| it.status == RefundStatus::Owed && it.concerns(*show));
             self.state.set_mark(Table::RepaymentsDue, &keys::pair(show.0, id.0), is_due)?;
         }
         Ok(())

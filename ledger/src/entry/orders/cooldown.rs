@@ -27,7 +27,13 @@ impl<S: Write> Entry<'_, S> {
                 // A party that declines a long offer has not chosen to hold its tickets for hours.
                 let is_offer = Feature::LongOffers.enabled(self.state.meta.version)
                     && self.state.store.get(Table::WaitingListOrders, id.as_bytes())?.is_some();
-                let counted_ms = if is_offer { self.state.meta.policy.offer_ttl_ms } else { u64::MAX };
+                let policy = &self.state.meta.policy;
+                let counted_ms = match order.bank_transfer() {
+                    _ if is_offer => policy.offer_ttl_ms,
+                    // The share of its categories limits a bank transfer instead.
+                    Some(_) => policy.lock_ttl_ms,
+                    None => u64::MAX,
+                };
                 self.count_unpaid(order.user, counted_ms.min(now_ms - order.created_ms), now_ms)
             }
             CancelReason::Banned | CancelReason::Withdrawn | CancelReason::Operator => Ok(()),

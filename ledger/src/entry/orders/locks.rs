@@ -10,7 +10,7 @@ use crate::entry::shows::why_closed;
 use crate::entry::{Decided, Entry, Stop};
 use crate::event::EventType;
 use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
-use crate::outcome::{Closed, Field, Refusal, Reply};
+use crate::outcome::{BankRefusal, Closed, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
@@ -167,6 +167,9 @@ impl<S: Write> Entry<'_, S> {
 
     /// Extends a live lock, unless it has had all extensions that the policy allows.
     pub fn extend_lock(&mut self, id: OrderId, mut order: Order) -> Decided {
+        if order.awaits_bank_transfer() {
+            return Err(BankRefusal::Awaited.into());
+        }
         let max = self.state.meta.policy.lock_extensions_max;
         if order.extensions >= max {
             return Err(Refusal::ExtensionsUsedUp { max }.into());

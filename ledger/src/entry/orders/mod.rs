@@ -1,6 +1,7 @@
 //! The rules that all ways to a lock share, and how locks end.
 
 pub(crate) mod add_ons;
+pub(crate) mod bank_transfers;
 mod cooldown;
 pub(crate) mod discounts;
 pub(crate) mod leases;

@@ -153,7 +153,8 @@ impl<S: Write> Entry<'_, S> {
                 continue;
             }
             for category in show.categories.clone() {
-                if self.category_required(category)?.stock.sold > 0 {
+                let category = self.category_required(category)?;
+                if category.stock.sold + category.awaiting_transfer > 0 {
                     return Err(OrganiserRefusal::HasSoldShow { show: id }.into());
                 }
             }
@@ -170,7 +171,13 @@ impl<S: Write> Entry<'_, S> {
             let member: StaffMember = self.state.row_required(Table::Staff, &keys::pair(organiser.0, invitation.0))?;
             self.remove_from_staff(organiser, invitation, &member)?;
         }
-        for table in [Table::Profiles, Table::OrganiserEmails, Table::OrganiserLogos, Table::OrganiserLogoFiles] {
+        for table in [
+            Table::Profiles,
+            Table::OrganiserEmails,
+            Table::OrganiserLogos,
+            Table::OrganiserLogoFiles,
+            Table::BankAccounts,
+        ] {
             if self.state.store.get(table, id.as_bytes())?.is_some() {
                 self.state.remove(table, id.as_bytes())?;
             }

@@ -3,7 +3,7 @@
 //! The command that begins a job has already taken effect, because every decision reads the show. The job then reads
 //! the show's tickets from a cursor, and collects their payers and holders. Last, it emits one notice for each of them,
 //! however many orders they have. The cursor is state, so a new leader continues. `cancellation.rs` has the stages that
-//! only a cancellation needs.
+//! only a cancellation needs. Since version 11, a move or a message first notifies each order that awaits a bank transfer.
 
 use crate::entities::{Holding, JobKind, JobStage, Order, Recipient, ShowJob, StockClass, Ticket};
 use crate::entry::emit::Emitted;
@@ -87,10 +87,15 @@ impl<S: Write> Entry<'_, S> {
 
     /// Begins a job. The sweep of this entry takes its first step, unless other jobs are ahead.
     pub fn begin_job(&mut self, show: ShowId, id: JobId, kind: JobKind, message: &str) -> Result<(), StoreError> {
+        let reads_locks = match kind {
+            JobKind::Cancellation => true,
+            JobKind::Move | JobKind::Message => self.has_awaited_transfers(show)?,
+            JobKind::Reminder => false,
+        };
         let job = ShowJob {
             kind,
             message: message.to_string(),
-            stage: if kind == JobKind::Cancellation { JobStage::Locked } else { JobStage::Sold },
+            stage: if reads_locks { JobStage::Locked } else { JobStage::Sold },
             cursor: Vec::new(),
             tickets: self.tickets_sold(show)?,
             tickets_done: 0,
@@ -111,6 +116,11 @@ impl<S: Write> Entry<'_, S> {
             sold += self.category_required(category)?.stock.sold;
         }
         Ok(sold)
+    }
+
+    fn has_awaited_transfers(&mut self, show: ShowId) -> Result<bool, StoreError> {
+        let categories = self.show_required(show)?.categories.clone();
+        categories.into_iter().try_fold(false, |any, id| Ok(any || self.category_required(id)?.awaiting_transfer > 0))
     }
 
     /// Advances the first unfinished job by at most `max` rows.
@@ -143,7 +153,11 @@ impl<S: Write> Entry<'_, S> {
         let is_superseded = job.row.kind.is_superseded(job.id, self.show_required(job.show)?);
         while budget > 0 {
             let (rows, next) = match job.row.stage {
-                JobStage::Locked => (self.end_locks(job, budget)?, JobStage::WaitingLists),
+                JobStage::Locked if is_superseded => (0, JobStage::Notices),
+                JobStage::Locked if job.row.kind == JobKind::Cancellation => {
+                    (self.end_locks(job, budget)?, JobStage::WaitingLists)
+                }
+                JobStage::Locked => (self.notify_unpaid(job, budget)?, JobStage::Sold),
                 JobStage::WaitingLists => (self.end_waiting_lists(job, budget)?, JobStage::Sold),
                 JobStage::Sold if is_superseded => (0, JobStage::Notices),
                 JobStage::Sold if job.row.kind == JobKind::Cancellation => {
@@ -193,6 +207,27 @@ impl<S: Write> Entry<'_, S> {
             keys::ShowTicketKey::parse(&key).map(|it| it.ticket).ok_or_else(|| corrupt(table, &key, "malformed key"))
         };
         self.next_keys(job, table, &prefix, limit)?.into_iter().map(ticket).collect()
+    }
+
+    /// Emits a notice for each order among the next locked tickets that awaits a bank transfer, at its first line.
+    fn notify_unpaid(&mut self, job: &mut RunningJob, limit: usize) -> Result<usize, StoreError> {
+        let tickets = self.next_tickets(job, StockClass::Locked, limit)?;
+        for ticket in &tickets {
+            let Holding::Locked { order: id } = self.ticket_required(*ticket)?.holding else { continue };
+            let order = self.order_required(id)?;
+            let is_news =
+                job.row.kind != JobKind::Move || self.show_required(job.show)?.move_after(id, &order).is_some();
+            if order.awaits_bank_transfer() && order.lines[0].ticket == *ticket && is_news {
+                job.row.recipients += 1;
+                self.emit_notice(
+                    job,
+                    order.user,
+                    Recipient { order: Some(id), is_paid: true, ..Recipient::default() },
+                    More::UnpaidNotice,
+                )?;
+            }
+        }
+        Ok(tickets.len())
     }
 
     /// Collects the holders of the next sold tickets, and for a move or a message their payers too. Removes the
@@ -268,13 +303,23 @@ impl<S: Write> Entry<'_, S> {
             let recipient = self.state.row_required(table, key)?;
             self.state.remove(table, key)?;
             if !is_superseded {
-                let body = EventBody::Notice { show: job.show, job: id, kind: job.row.kind, user, recipient };
-                let (event_type, entity) = (EventType::NoticeCreated, self.mint());
-                self.add_event(Emitted { event_type, entity, version: 0, body, more: More::Nothing })?;
-                job.row.notices += 1;
+                self.emit_notice(job, user, recipient, More::Nothing)?;
             }
         }
         Ok(found.len())
+    }
+
+    fn emit_notice(
+        &mut self,
+        job: &mut RunningJob,
+        user: UserId,
+        recipient: Recipient,
+        more: More,
+    ) -> Result<(), StoreError> {
+        let body = EventBody::Notice { show: job.show, job: job.id, kind: job.row.kind, user, recipient };
+        let (event_type, entity) = (EventType::NoticeCreated, self.mint());
+        job.row.notices += 1;
+        self.add_event(Emitted { event_type, entity, version: 0, body, more })
     }
 
     /// Exchanges the stored cursor with one in memory, for [`Bug::JobCursorInMemory`].

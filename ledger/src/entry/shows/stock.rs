@@ -22,6 +22,7 @@ pub(crate) struct Footprint {
     pub discount: Option<CodeId>,
     /// An add-on does not count against its buyer's limit.
     pub is_add_on: bool,
+    pub awaits_transfer: bool,
 }
 
 impl Footprint {
@@ -46,6 +47,7 @@ impl Footprint {
             price_id: ticket.price_id,
             discount: ticket.tagged.discount,
             is_add_on: ticket.is_add_on(),
+            awaits_transfer: ticket.tagged.awaits_transfer.is_some(),
         })
     }
 
@@ -120,6 +122,9 @@ impl<S: Write> Entry<'_, S> {
             }
             if let Some(code) = footprint.discount.filter(|_| !keeps_code) {
                 self.count_use(code, |taken| step.count(taken))?;
+            }
+            if let Some(allocation) = footprint.allocation.filter(|_| footprint.awaits_transfer) {
+                step.count(&mut self.category_counters(allocation.category)?.awaiting_transfer);
             }
             match footprint.allocation {
                 _ if !footprint.in_stock => {}

@@ -130,7 +130,8 @@ fn of_settings() -> BoxedStrategy<Edit> {
         (user(), field(any::<bool>()), field(maybe(small()))).prop_map(|(user, approved, shows_max)| Edit::Organiser {
             user,
             approved,
-            shows_max
+            shows_max,
+            bank_transfers: None
         }),
     ]
     .boxed()

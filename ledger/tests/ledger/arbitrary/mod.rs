@@ -1,5 +1,6 @@
 //! Generates commands without regard to the state of the ledger, many of them hostile.
 
+mod bank_transfers;
 mod checkout;
 mod discounts;
 mod edits;
@@ -604,6 +605,7 @@ pub fn about_shows() -> BoxedStrategy<Command> {
         about_seat_maps(),
         about_productions(),
         holds::commands(),
+        bank_transfers::commands(),
         discounts::commands(),
         edits::of_categories(),
         party.prop_map(Command::PlaceBestOrder).boxed(),
@@ -647,6 +649,7 @@ fn about_productions() -> BoxedStrategy<Command> {
             questions,
             sale_has_followed,
             capacity,
+            bank_transfer: None,
         },
     );
     let price = (flag(), any::<[Option<bool>; 2]>()).prop_map(|(by_name_only, [follows_start, from_follows_start])| {
@@ -660,7 +663,7 @@ fn about_productions() -> BoxedStrategy<Command> {
             .prop_map(|(date, currency, tax_rate, capacity)| Command::CreateTaggedDate {
                 date: Box::new(date),
                 currency,
-                tagged: ShowFields { tax_rate, questions: None, capacity }
+                tagged: ShowFields { tax_rate, questions: None, capacity, bank_transfer: None }
             })
             .boxed(),
         (show(), change.clone(), any::<bool>(), fields)
@@ -1003,7 +1006,7 @@ pub fn command() -> BoxedStrategy<Command> {
         1 => about_refunds(),
         1 => at_the_door(),
         1 => at_the_box_office(),
-        1 => prop_oneof![holds::commands(), edits::commands(), checkout::commands(), discounts::commands()].boxed(),
+        1 => prop_oneof![holds::commands(), edits::commands(), checkout::commands(), discounts::commands(), bank_transfers::commands()].boxed(),
         1 => about_rooms(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),

@@ -99,6 +99,9 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         name if super::organisers::COMMANDS.contains(&name) => super::organisers::parse(name, &mut arguments, story)?,
         name if super::imports::COMMANDS.contains(&name) => super::imports::parse(name, &mut arguments, story)?,
         name if super::box_office::COMMANDS.contains(&name) => super::box_office::parse(name, &mut arguments, story)?,
+        name if super::bank_transfers::COMMANDS.contains(&name) => {
+            super::bank_transfers::parse(name, &mut arguments, story)?
+        }
         name if super::checkout::COMMANDS.contains(&name) => super::checkout::parse(name, &mut arguments, story)?,
         name if super::edits::COMMANDS.contains(&name) => super::edits::parse(name, &mut arguments, story)?,
         "tick" => Command::Tick,

@@ -11,7 +11,7 @@ use holdfast_ledger::event::{Event, EventBody, More};
 use holdfast_ledger::id::{Id, OrderId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::outcome::{Outcome, Refusal, Reply};
+use holdfast_ledger::outcome::{BankRefusal, Outcome, Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::forms::Versioned;
 use holdfast_ledger::storage::store::{self, Read};
@@ -145,6 +145,8 @@ impl Names {
         let ticket = |ticket: &TicketId| self.of(ticket.0);
         let order = |order: &OrderId| self.of(order.0);
         let details = match refusal {
+            Bank(BankRefusal::NotAvailable(obstacle)) => words(obstacle),
+            Bank(BankRefusal::Invalid(field)) => words(field),
             TicketNotFound { ticket: t } | TicketSold { ticket: t } | TicketWithdrawn { ticket: t } => ticket(t),
             SaleEnded { ticket: t } | SellerBanned { ticket: t } | OwnTicket { ticket: t } => ticket(t),
             TicketNotEditable { ticket: t } | TicketAvailable { ticket: t } | LineClosed { ticket: t } => ticket(t),
@@ -232,7 +234,10 @@ impl Names {
             EventBody::Notice { show, kind, user, recipient, .. } => {
                 let owed = recipient.refunds.iter().map(|(currency, minor)| money(*minor, *currency));
                 let owed = optional(", is owed", owed.reduce(|all, next| format!("{all} and {next}")));
-                let paid = optional(", paid", recipient.order.map(|order| self.of(order.0)));
+                let paid = optional(
+                    if event.more == More::UnpaidNotice { ", has to pay" } else { ", paid" },
+                    recipient.order.map(|order| self.of(order.0)),
+                );
                 format!(
                     "{} of {}: {} holds {}{paid}{owed}",
                     words(kind),
@@ -262,13 +267,20 @@ impl Names {
         let (more, silent) =
             if let More::Silent(more) = &event.more { (&**more, ", silent") } else { (&event.more, "") };
         let more = if let More::LineShows { more, .. } = more { more } else { more };
+        let (more, by_transfer) = match more {
+            More::BankTransfer { pay_by_ms, due_minor, step, more } => {
+                let due = optional(", to repay", Some(due_minor).filter(|minor| **minor > 0));
+                (&**more, format!(", transfer by {}{due}{}", time(*pay_by_ms), optional(",", step.map(words))))
+            }
+            more => (more, String::new()),
+        };
         let (more, of_staff) = match more {
             More::StaffOrder { is_hold, external_id, more } => {
                 (&**more, format!("{}{}", if *is_hold { ", hold" } else { "" }, optional(", id", external_id.as_ref())))
             }
             more => (more, String::new()),
         };
-        let of_staff = of_staff + silent;
+        let of_staff = of_staff + &by_transfer + silent;
         let more = match (more, &event.body) {
             (
                 More::Ticket { details_version, refunded, timing: rules, .. }

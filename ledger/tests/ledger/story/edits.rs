@@ -100,6 +100,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             user: UserId(subject(arguments, story)?),
             approved: value(arguments, "approved")?,
             shows_max: removable(arguments, "shows")?,
+            bank_transfers: None,
         },
     };
     Ok(edit.into_command())

@@ -31,6 +31,7 @@
 //! `UPDATE_GOLDENFILES=1`.
 
 mod arguments;
+mod bank_transfers;
 mod box_office;
 mod branding;
 mod checkout;
@@ -344,6 +345,7 @@ impl<S: Write> Story<S> {
             "customer" => self.printed_customer(arguments)?,
             "stored" => self.printed_stored(arguments)?,
             "find_orders" | "find_external" | "tills" | "repayments" => self.printed_box_office(name, arguments)?,
+            "pay_to" | "find_transfers" => self.printed_bank_transfers(name, arguments)?,
             "door" => self.printed_door(arguments)?,
             "guests" => self.printed_guests(arguments)?,
             "room" => self.printed_room(arguments)?,

@@ -42,6 +42,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 overwrites: flag(arguments, "overwrites").then_some(()),
                 sale_has_followed: None,
                 capacity: arguments.take_key("capacity").map(|number| number.parse().ok()),
+                bank_transfer: arguments.take_key("transfer").map(super::bank_transfers::terms),
             }) {
                 tagged if tagged == ChangeFields::default() => {
                     Command::ChangeShow { show, version: None, change, all_dates }

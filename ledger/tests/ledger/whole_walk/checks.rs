@@ -51,6 +51,7 @@ pub struct History {
     /// The tickets whose keys a show knew after the last entry.
     imported: BTreeSet<(TicketId, OrderId)>,
     receipts: Receipts,
+    bank_transfers: super::bank_transfers::BankTransfers,
     pub personal: PersonalData,
     pub remainders: frozen::Remainders,
 }
@@ -72,6 +73,7 @@ impl History {
         self.check_imports(world, tally)?;
         self.receipts.check(world, tally)?;
         super::days::check(world, tally)?;
+        self.bank_transfers.check(world, tally)?;
         self.version = world.state.meta().version;
         check_capacities(world)
     }

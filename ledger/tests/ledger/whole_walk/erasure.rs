@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use bytes::Bytes;
-use holdfast_ledger::entities::{Answers, Customer, Personal, Profile, User};
+use holdfast_ledger::entities::{Answers, BankAccess, Customer, Personal, Profile, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Feature;
@@ -51,6 +51,9 @@ impl PersonalData {
         }
         for (key, Profile { details, .. }) in world.rows(Table::Profiles) {
             [details.legal_name, details.address, details.contact_email].iter().for_each(|text| note(&key, text));
+        }
+        for (key, access) in world.rows::<BankAccess>(Table::BankAccounts) {
+            access.account.iter().for_each(|account| note(&key, &account.holder));
         }
         if !world.has(Feature::ErasedNames) {
             self.older_rows = Rc::new(all_rows(world).collect());

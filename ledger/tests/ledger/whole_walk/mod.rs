@@ -4,6 +4,7 @@
 //! [`checks`] run after every entry. At the [`ending`], all shows are cancelled, the provider settles what is open, and
 //! everybody is erased. A failure is shrunk to a few commands, which are printed with the names that a story would use.
 
+mod bank_transfers;
 mod checks;
 mod days;
 mod ending;
@@ -42,6 +43,14 @@ const EXPECTED: &[&str] = &[
     "transfer:cancelled",
     "transfer:voided",
     "all_held",
+    "awaits_bank_transfer",
+    "bank_transfer_not_available",
+    "staff ask for a bank transfer",
+    "transferred money is to be repaid",
+    "a late bank transfer buys its tickets",
+    "a bank transfer pays a discounted order",
+    "a bank transfer pays for day tickets",
+    "a bank transfer is confirmed after a restore",
     "buyer_limit",
     "capacity_too_low",
     "charge_disputed",

@@ -91,7 +91,7 @@ fn request(w: &World, purpose: Purpose) -> Option<(UserId, RequestId)> {
     Some((UserId(key.first()), RequestId(key.last())))
 }
 
-fn verify(w: &World) -> Sent {
+pub fn verify(w: &World) -> Sent {
     match request(w, Purpose::Verify) {
         Some((user, request)) => Some((Actor::Anonymous, VerifyEmail { user, request })),
         None => Some((w.person(|_, it| !it.verified && !is_guest(it))?.0, RequestVerification)),

@@ -125,13 +125,13 @@ pub const REFUND: Step = step("RefundShowOrder", 3, |w| {
 });
 
 /// Returns an order of an organised show, with that show and its staff.
-fn at_counter(w: &World, fits: impl Fn(&Order) -> bool) -> Option<(Actor, ShowId, OrderId, Order)> {
+pub fn at_counter(w: &World, fits: impl Fn(&Order) -> bool) -> Option<(Actor, ShowId, OrderId, Order)> {
     let (id, order) = w.order(|it| !it.shows.is_empty() && fits(it))?;
     let show = *w.among(&order.shows)?;
     Some((w.staff(w.show_of(show)?.organiser?)?, show, id, order))
 }
 
-fn repayment_due(w: &World) -> Option<(Actor, ShowId, OrderId)> {
+pub fn repayment_due(w: &World) -> Option<(Actor, ShowId, OrderId)> {
     let key = w.key(Table::RepaymentsDue)?;
     let show = ShowId(key.first());
     Some((w.staff(w.show_of(show)?.organiser?)?, show, OrderId(key.last())))
@@ -178,7 +178,7 @@ fn replace_hold(w: &World) -> Sent {
     Some((staff, IssueOrHold { order: Box::new(StaffOrder { show, items, method: None, name, email }), tagged }))
 }
 
-fn staff_order(w: &World, method: Option<IssueMethod>) -> Option<(Actor, StaffOrder)> {
+pub fn staff_order(w: &World, method: Option<IssueMethod>) -> Option<(Actor, StaffOrder)> {
     let (staff, show, row) = w.own_show(|it: &Show| it.status == ShowStatus::Published)?;
     let (id, category) = w.category(&row, |it| it.stock.free > 0 || w.is_careless)?;
     let item = |stock, price_name| IssueItem { stock, price_name, price_seen: None };

@@ -1,6 +1,7 @@
 //! The steps of the walk, by topic. A step chooses its target and its caller from the ledger, and returns a command.
 
 mod accounts;
+mod bank_transfers;
 mod box_office;
 mod cluster;
 mod discounts;
@@ -50,6 +51,7 @@ pub static TOPICS: &[Topic] = &[
     payouts::PAYOUTS,
     cluster::CLUSTER,
     festivals::FESTIVALS,
+    bank_transfers::BANK_TRANSFERS,
 ];
 
 /// Returns tagged fields of which none is set.

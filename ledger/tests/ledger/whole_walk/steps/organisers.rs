@@ -72,7 +72,7 @@ pub const STAFF: Topic = Topic {
             let sellers = if w.one_in(4) { Sellers::Approved } else { Sellers::Anybody };
             let (user, _) = w.user(|it| it.guest.is_none())?;
             let edit = w.any([
-                command::Edit::Organiser { user, approved: Some(true), shows_max: None },
+                command::Edit::Organiser { user, approved: Some(true), shows_max: None, bank_transfers: None },
                 command::Edit::ShowPolicy {
                     approval_required: Some(false),
                     shows_per_organiser_max: None,

@@ -1,0 +1,137 @@
+//! The account to which an organiser's buyers transfer. Requires cluster version 11.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_intake::text::tidy;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{BankAccess, BankAccount, Permission};
+use holdfast_ledger::id::UserId;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use crate::app::{App, Reading};
+use crate::extract::body::JsonBody;
+use crate::extract::session::Caller;
+use crate::extract::{acting, idempotency};
+use crate::model::bank_transfers::{BankAccountView, OwnBankAccountView};
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::IdempotencyParam;
+
+/// A bank account. An omitted field keeps its value, and a new account needs `holder` and `iban`.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = BankAccountChange, example = json!({"holder": "Old Vic Theatre Trust", "iban": "GB29 NWBK 6016 1331 9268 19"}))]
+pub struct AccountBody<'a> {
+    /// The name that the bank has for the account, in up to 70 characters.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    holder: Raw<'a>,
+    /// With or without spaces.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    iban: Raw<'a>,
+    /// A line for buyers, such as the bank's name and BIC, in up to 200 characters.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    note: Raw<'a>,
+}
+
+impl Members for AccountBody<'_> {
+    const READ_ONLY: &'static [&'static str] = &["permitted"];
+}
+
+/// Returns an IBAN as people copy it, without its label and its separators.
+fn bare_iban(typed: &str) -> String {
+    let iban = typed.replace(|it: char| !it.is_alphanumeric(), "").to_uppercase();
+    iban.strip_prefix("IBAN").unwrap_or(&iban).to_string()
+}
+
+impl AccountBody<'_> {
+    /// Returns the account after this change. The ledger checks it.
+    fn applied(&self, saved: Option<BankAccount>) -> Result<BankAccount, ApiError> {
+        let mut account = saved.unwrap_or_default();
+        let mut errors = FieldErrors::default();
+        let mut merge = |raw: Raw<'_>, field, text: &mut String, clean: fn(&str) -> String| {
+            if raw.is_some() {
+                *text =
+                    clean(&errors.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default());
+            }
+        };
+        merge(self.holder, "holder", &mut account.holder, tidy);
+        merge(self.iban, "iban", &mut account.iban, bare_iban);
+        merge(self.note, "note", &mut account.note, tidy);
+        errors.settle(Some(account))
+    }
+}
+
+fn respond(seen: Reading<BankAccess>) -> Response {
+    let mut view = OwnBankAccountView { permitted: seen.value.is_permitted, ..OwnBankAccountView::default() };
+    if let Some(BankAccountView { holder, iban, note }) = seen.value.account.map(Into::into) {
+        (view.holder, view.iban, view.note) = (Some(holder), Some(iban), note);
+    }
+    json(StatusCode::OK, &view, seen.index)
+}
+
+/// Returns the organiser for whom the caller works, and their account.
+async fn read(app: &App, caller: &Caller, permission: Permission) -> Result<(UserId, Reading<BankAccess>), ApiError> {
+    let organiser = acting::workplace(app, caller, permission, Consistency::Linearizable).await?;
+    Ok((organiser, app.read(Consistency::Stale, |state| state.bank_access(organiser)).await?))
+}
+
+/// `GET /api/organisers/me/bank-account`: returns the account for bank transfers of the organiser for whom the caller
+/// works, and whether they may use it.
+#[utoipa::path(
+    get, path = "/api/organisers/me/bank-account", tag = "organisers", security(("session" = [])),
+    responses((status = 200, description = "The account", body = OwnBankAccountView))
+)]
+pub async fn bank_account(State(app): State<App>, caller: Caller) -> Result<Response, ApiError> {
+    Ok(respond(read(&app, &caller, Permission::View).await?.1))
+}
+
+/// `PUT /api/organisers/me/bank-account`: sets or corrects that account, and emails its owner. Orders that wait for a
+/// transfer show the new one. Only for the owner's session, and with an operator's permission. Requires cluster version 11.
+#[utoipa::path(
+    put, path = "/api/organisers/me/bank-account", tag = "organisers", security(("session" = [])),
+    params(IdempotencyParam), request_body = AccountBody,
+    responses((status = 200, description = "The account", body = OwnBankAccountView))
+)]
+pub async fn set_bank_account(
+    State(app): State<App>,
+    caller: Caller,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let sent = body.parse_known::<AccountBody>()?;
+    let (organiser, saved) = read(&app, &caller, Permission::Staff).await?;
+    propose(&app, (&caller, organiser), &headers, Some(sent.applied(saved.value.account)?)).await
+}
+
+/// `DELETE /api/organisers/me/bank-account`: removes that account, so that nobody is asked to pay to it. Only for the
+/// owner's session. Requires cluster version 11.
+#[utoipa::path(
+    delete, path = "/api/organisers/me/bank-account", tag = "organisers", security(("session" = [])),
+    params(IdempotencyParam),
+    responses((status = 200, description = "The permission, without an account", body = OwnBankAccountView))
+)]
+pub async fn remove_bank_account(
+    State(app): State<App>,
+    caller: Caller,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let organiser = acting::workplace(&app, &caller, Permission::Staff, Consistency::Linearizable).await?;
+    propose(&app, (&caller, organiser), &headers, None).await
+}
+
+async fn propose(
+    app: &App,
+    (caller, organiser): (&Caller, UserId),
+    headers: &HeaderMap,
+    account: Option<BankAccount>,
+) -> Result<Response, ApiError> {
+    let command = Command::SetBankAccount { account: account.map(Box::new), tagged: Default::default() };
+    let done = idempotency::once(app, caller, headers, command).await??;
+    Ok(marked(respond(app.read_own(done.index, |state| state.bank_access(organiser)).await?), done.replayed))
+}
