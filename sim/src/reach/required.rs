@@ -28,10 +28,10 @@ const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket 
     RecordPaymentsElsewhere RecordProgress RecordProviderRate RecordTestEmail RefreshSession RegisterNodeKey \
     RegisterServiceKey RemoveOrganiserWebhook RemoveStaff RemoveWebhook RequestReset RequestTestEmail RequestTickets \
     RequestVerification ResendOrder ResendTickets ResetPassword ResumeGuest RetireNodeKey RevokeApiKey RevokeGate \
-    RevokeServiceKey SetAnswers SetBootstrapToken SetBranding SetBuyerName SetDeployment SetGuestEmail SetOrderEmail \
-    SetOrganiser SetPaymentMethods SetPolicy SetQuotas SetRoles SetRoomCeiling SetSalesSummary SetSellerPolicy \
-    SetShopSettings SetShowPolicy SetVisitorQuotas SignIn SignOut SignUp BeginGuest UnbanUser UndoAdmission UnwatchByLink \
-    UnwatchTicket UploadScans VerifyEmail WatchTicket";
+    RevokeServiceKey SetAnswers SetBankAccount SetBootstrapToken SetBranding SetBuyerName SetDeployment SetGuestEmail \
+    SetOrderEmail SetOrganiser SetPaymentMethods SetPolicy SetQuotas SetRoles SetRoomCeiling SetSalesSummary \
+    SetSellerPolicy SetShopSettings SetShowPolicy SetTaggedOrganiser SetVisitorQuotas SignIn SignOut SignUp BeginGuest \
+    UnbanUser UndoAdmission UnwatchByLink UnwatchTicket UploadScans VerifyEmail WatchTicket";
 
 /// The other steps that seeds need not reach, by their reason. The manual has the same table.
 pub const EXCEPTIONS: &[(&str, &str)] = &[

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
-use holdfast_ledger::entities::Roles;
+use holdfast_ledger::entities::{Roles, SignedIn};
+use holdfast_ledger::id::UserId;
+use holdfast_ledger::outcome::Reply;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use serde_json::{Value, json};
@@ -186,8 +188,22 @@ impl<'a> ErrandRun<'a> {
             let call = self.call(actor, "POST", "/users/signin", body);
             self.request(actor, &call, false).await.filter(|it| it.is_success)?;
         }
+        if actor == "firm" {
+            self.verify(id.parse().ok()?).await?;
+        }
         self.variables.insert(actor, id.into());
         Some(())
+    }
+
+    /// Verifies a new account's address by commands, because no client opens an email.
+    async fn verify(&mut self, user: UserId) -> Option<()> {
+        let mut propose =
+            async |actor, command| self.client.propose(Submitted { actor, idempotency: None, command }).await?.ok();
+        let sign_in = Command::SignIn { user, epoch: 0, agent: String::new() };
+        let Reply::SignedIn { session, epoch, .. } = propose(Actor::Anonymous, sign_in).await? else { return None };
+        let requested = propose(Actor::User(SignedIn { user, session, epoch }), Command::RequestVerification).await?;
+        let Reply::Request { request, .. } = requested else { return None };
+        propose(Actor::Anonymous, Command::VerifyEmail { user, request }).await.map(drop)
     }
 
     /// Sends a request until a node decides, and records every response.

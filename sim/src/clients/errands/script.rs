@@ -11,8 +11,8 @@
 //! | `ann ^POST /shows {…}` | It is sent with the meaning of release 0.3. |
 //! | `use show` | The steps of `sim/errands/setups.txt` below the comment `# show`. |
 //!
-//! Each run of an errand has new accounts, and `$ann` is Ann's id. `operator` has an operator's role, `guest` is a guest, and
-//! `nobody` has no account. `$n` is unique to the run, and `$nothing` is an id that nothing has.
+//! Each run of an errand has new accounts, and `$ann` is Ann's id. `operator` has an operator's role, `guest` is a guest,
+//! `firm` has a verified address, and `nobody` has no account. `$n` is unique to the run, and `$nothing` is an id that nothing has.
 
 use std::collections::BTreeMap;
 
