@@ -40,6 +40,10 @@ pub struct ReceiptView {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub online: bool,
+    /// Present and true if the method `external` was a bank transfer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub by_bank_transfer: bool,
     /// The cause of a credit note. A receipt has `reversal` if it cancels a credit note whose money came back.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<CauseView>,

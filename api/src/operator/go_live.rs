@@ -100,7 +100,15 @@ pub async fn organisers(State(app): State<App>, _: OperatorReader, listing: Pagi
         for (id, organiser) in page.rows {
             let email = query::personal(state, id)?.map(|personal| personal.email).unwrap_or_default();
             let name = query::profile(state, id)?.map(|profile| profile.details.name);
-            rows.push(SellerAccountView { id, email, name, approved: organiser.approved, shows: organiser.shows });
+            let bank_transfers = state.bank_access(id)?.is_permitted;
+            rows.push(SellerAccountView {
+                id,
+                email,
+                name,
+                approved: organiser.approved,
+                bank_transfers,
+                shows: organiser.shows,
+            });
         }
         Ok(Page { rows, next: page.next.and_then(|last| last.to_string().parse().ok()) })
     };

@@ -142,6 +142,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             language: seller.as_ref().and_then(|it| it.tagged.language).map(Into::into),
             online: booking.method == BookingMethod::Card
                 && seller.as_ref().is_some_and(|it| it.tagged.says_online.is_some()),
+            by_bank_transfer: booking.method == BookingMethod::External && row.bank_transfer().is_some(),
             seller: seller.map(Into::into),
             method: booking.method.into(),
             cause,

@@ -91,6 +91,10 @@ pub struct SellerAccountView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     pub approved: bool,
+    /// Present and true if it may take bank transfers.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub bank_transfers: bool,
     /// The number of shows that it has created.
     pub shows: u32,
 }

@@ -29,7 +29,7 @@ pub struct CurrentAccount {
     /// Any of `buyer`, `seller`, `operator-read` and `operator-admin`.
     pub roles: Vec<&'static str>,
     /// Whether the email address is verified.
-    verified: bool,
+    pub verified: bool,
     /// Present and true for a guest, whose `email` is empty until they pay.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guest: Option<bool>,
