@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use qrcode::canvas::{Canvas, MaskPattern};
 use qrcode::types::QrResult;
-use qrcode::{Color, EcLevel, bits, ec};
+use qrcode::{Color, EcLevel, QrCode, Version, bits, ec};
 
 /// The light margin that a scanner needs, in modules (ISO/IEC 18004).
 const QUIET_ZONE: usize = 4;
@@ -53,6 +53,23 @@ impl Code {
     /// Encodes a text with the lowest error correction: a phone at a dark door reads few modules more easily than many.
     pub fn new(text: &str) -> Result<Code, CodeTooLong> {
         let (width, modules) = modules(text).map_err(|_| CodeTooLong)?;
+        Ok(Code::of_modules(width, &modules))
+    }
+
+    /// Encodes bytes with the error correction M, in a symbol of at most `version_max`. They are one segment, because
+    /// the encoder would take some pairs of UTF-8 for kanji.
+    pub(crate) fn of_bytes(bytes: &[u8], version_max: i16) -> Result<Code, CodeTooLong> {
+        let encode = |version| {
+            let mut bits = bits::Bits::new(Version::Normal(version));
+            bits.push_byte_data(bytes)?;
+            bits.push_terminator(EcLevel::M)?;
+            QrCode::with_bits(bits, EcLevel::M)
+        };
+        let symbol = (1..=version_max).find_map(|version| encode(version).ok()).ok_or(CodeTooLong)?;
+        Ok(Code::of_modules(symbol.width(), &symbol.to_colors()))
+    }
+
+    fn of_modules(width: usize, modules: &[Color]) -> Code {
         let mut bars = Vec::new();
         for (y, row) in modules.chunks(width).enumerate() {
             let mut x = QUIET_ZONE;
@@ -63,7 +80,7 @@ impl Code {
                 x += run.len();
             }
         }
-        Ok(Code { side: width + 2 * QUIET_ZONE, bars })
+        Code { side: width + 2 * QUIET_ZONE, bars }
     }
 
     /// Encodes the URL at which a ticket is checked. `site` is the URL of the pages, and `code` the ticket's code.

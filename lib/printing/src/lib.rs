@@ -1,8 +1,10 @@
-//! The files that a buyer keeps of a ticket: the PDF, the image of its code, the calendar entry, and the receipt.
+//! The files that a buyer keeps of a ticket: the PDF, the image of its code, the calendar entry, the receipt and the
+//! payment request.
 //!
 //! The pages and the emails share them. The same input gives the same bytes, so an email that is sent again is the same
 //! email. A PDF may have to read and cut [fonts](Fonts), so callers make it on a blocking thread.
 
+pub mod bank_transfer;
 pub mod calendar;
 mod code;
 mod document;

@@ -1,4 +1,4 @@
-//! Receipts and credit notes: their wording, which pages and emails share, and their PDF.
+//! Receipts, credit notes and payment requests: their wording, which pages and emails share, and their PDF.
 //!
 //! Each document begins an A4 page. All content is in the upper 792 points, so a page also prints on US Letter.
 
@@ -7,6 +7,8 @@ use std::sync::Arc;
 use holdfast_language::Locale;
 use holdfast_language::t;
 
+use crate::Code;
+use crate::bank_transfer::{Instructions, in_groups};
 use crate::document::{BLACK, Document, GREY, MARGIN, PdfError, Rgb, WIDTH};
 use crate::fonts::Fonts;
 use crate::runs::MISSING;
@@ -16,13 +18,17 @@ use crate::text::{Align, Paragraph, Style};
 const BOTTOM: f32 = 792.0 - MARGIN;
 /// The width of a column of amounts.
 const COLUMN: f32 = 92.0;
+/// The side of the payment code, with its quiet zone.
+const CODE_SIDE: f32 = 124.0;
 
-/// One receipt or credit note, with formatted amounts and times.
+/// One receipt, credit note or payment request, with formatted amounts and times.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Receipt {
     /// The organiser's language when it was issued.
     pub locale: Locale,
     pub is_credit_note: bool,
+    /// Present in a payment request, which has no label and no method.
+    pub instructions: Option<Instructions>,
     /// `A-000042`
     pub label: String,
     /// The public name, the legal name and the address, as far as they are known.
@@ -40,7 +46,7 @@ pub struct Receipt {
     pub correction: Option<(String, Vec<CustomerLine>)>,
     pub date: String,
     pub order_number: String,
-    /// The API's name, such as `card`, or `online`.
+    /// The API's name, such as `card`, or else `online` or `bank_transfer`.
     pub method: String,
     /// The API's name, such as `chargeback`. Empty for a sale.
     pub cause: String,
@@ -86,7 +92,8 @@ pub struct Line {
 
 impl Receipt {
     pub fn file_name(&self) -> String {
-        let title = self.title();
+        let order_number = if self.instructions.is_some() { self.order_number.as_str() } else { "" };
+        let title = format!("{} {order_number}", self.title());
         let words: Vec<&str> =
             title.split(|it: char| !it.is_ascii_alphanumeric()).filter(|it| !it.is_empty()).collect();
         words.join("-") + ".pdf"
@@ -106,6 +113,9 @@ impl Receipt {
 
     /// `Credit note A-000042`
     pub fn title(&self) -> String {
+        if self.instructions.is_some() {
+            return self.locale.with(|| t!("bank-payment-request")).into();
+        }
         self.locale
             .with(|| format!("{} {}", if self.is_credit_note { t!("credit-note") } else { t!("receipt") }, self.label))
     }
@@ -117,7 +127,8 @@ impl Receipt {
             let names = [name.as_str(), if legal_name == name { "" } else { legal_name.as_str() }];
             let lines = names.into_iter().chain(address.lines()).filter(|line| !line.trim().is_empty());
             let lines: Vec<&str> = lines.collect();
-            if lines.is_empty() { vec![t!("receipt-seller-erased-their-account")] } else { lines }
+            let is_erased = lines.is_empty() && self.instructions.is_none();
+            if is_erased { vec![t!("receipt-seller-erased-their-account")] } else { lines }
         })
     }
 
@@ -130,6 +141,7 @@ impl Receipt {
                 "cash" => t!("cash"),
                 "terminal" => t!("card-terminal"),
                 "external" => t!("paid-to-the-organiser"),
+                "bank_transfer" => t!("bank-transfer"),
                 "invoice" => t!("invoice"),
                 "manual" => t!("order-paid-in-another-way"),
                 other => other,
@@ -145,6 +157,29 @@ impl Receipt {
             ];
             facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
         })
+    }
+
+    /// Returns the labels and values that the buyer gives their bank. Empty unless they are asked to pay.
+    pub fn transfer_facts(&self) -> Vec<(&'static str, String)> {
+        let Some(Instructions { pay_by, reference, account: Some(account), .. }) = &self.instructions else {
+            return Vec::new();
+        };
+        let facts = self.locale.with(|| {
+            [
+                (t!("amount"), self.total[2].clone()),
+                (t!("bank-holder"), account.holder.clone()),
+                (t!("bank-iban"), in_groups(&account.iban)),
+                (t!("bank-reference"), in_groups(reference)),
+                (t!("bank-pay-by"), pay_by.clone()),
+                (t!("note"), account.note.clone()),
+            ]
+        });
+        facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
+    }
+
+    /// Returns the code for banking apps, if it is a payment request that can have one.
+    pub fn payment_code(&self) -> Option<Code> {
+        self.instructions.as_ref()?.code()
     }
 
     /// Returns the headings and lines below the facts: the customer's answers as issued, and the correction.
@@ -165,12 +200,14 @@ impl Receipt {
                 "" if self.has_tax => t!("receipt-all-prices-include-tax"),
                 "" => t!("receipt-no-tax-is-charged"),
                 "chargeback" => t!("receipt-buyer-bank-taken-amount"),
+                "not_captured" if self.method == "bank_transfer" => t!("bank-voided"),
                 "not_captured" => t!("receipt-payment-never-collected-sale"),
                 "resale" => t!("receipt-ticket-resold-amount-refunded"),
                 "reversal" => t!("receipt-refund-amount-did-not"),
                 _ => t!("receipt-this-amount-is-refunded"),
             };
-            format!("{cause} {}", self.tax_note).trim_end().to_string()
+            let kind = if self.instructions.is_some() { t!("bank-no-invoice") } else { "" };
+            format!("{kind} {cause} {}", self.tax_note).trim().to_string()
         })
     }
 }
@@ -205,14 +242,21 @@ struct Cell {
 enum Mark {
     Text(Cell, f32),
     Rule(f32),
+    /// At the right margin.
+    Code(Code, f32),
 }
 
 impl Mark {
     fn draw(&self, document: &mut Document) {
-        document.paint_with(if let Mark::Text(cell, _) = self { cell.colour } else { GREY });
+        document.paint_with(match self {
+            Mark::Text(cell, _) => cell.colour,
+            Mark::Rule(_) => GREY,
+            Mark::Code(..) => BLACK,
+        });
         match self {
             Mark::Text(cell, top) => cell.paragraph.draw(document, cell.align, top + cell.below),
             Mark::Rule(top) => document.rule(*top, 0.5),
+            Mark::Code(code, top) => document.code(code, MARGIN + WIDTH - CODE_SIDE, *top, CODE_SIDE),
         }
     }
 }
@@ -237,6 +281,9 @@ impl<'a> Layout<'a> {
         let mut layout =
             Layout { fonts, title: receipt.title(), pages: vec![Vec::new()], y: MARGIN, lacks_glyphs: false };
         layout.head(receipt);
+        if receipt.instructions.is_some() {
+            layout.instructions(receipt);
+        }
         layout.columns(t!("tickets"), &[t!("tax-rate"), t!("amount")], true);
         for line in &receipt.lines {
             layout.ticket(line);
@@ -276,6 +323,32 @@ impl<'a> Layout<'a> {
             }
         }
         self.y += 18.0;
+    }
+
+    /// Adds the account, with the payment code at its right.
+    fn instructions(&mut self, request: &Receipt) {
+        let facts = request.transfer_facts();
+        let lead = if facts.is_empty() { t!("bank-do-not-pay-now") } else { t!("bank-please-transfer") };
+        self.line(lead, style(10.0, true, WIDTH, 4.0), BLACK, 8.0);
+        let (mut rows, mut below) = (Vec::new(), 0.0);
+        for (label, value) in facts {
+            let label = self.cell(label, style(10.0, false, 104.0, 2.0), Align::Left(MARGIN), GREY);
+            let width = WIDTH - 110.0 - CODE_SIDE;
+            let value = self.cell(&value, style(10.0, true, width, 6.0), Align::Left(MARGIN + 110.0), BLACK);
+            let height = label.paragraph.height().max(value.paragraph.height());
+            rows.extend([Cell { below, ..label }, Cell { below, ..value }]);
+            below += height + 5.0;
+        }
+        let code = request.payment_code();
+        if code.is_some() {
+            let centre = Align::Centre(MARGIN + WIDTH - CODE_SIDE / 2.0);
+            let hint = self.cell(t!("bank-scan-code"), style(8.5, false, CODE_SIDE, 3.0), centre, GREY);
+            rows.push(Cell { below: CODE_SIDE, ..hint });
+        }
+        // In one row, the account and its code stay on one page.
+        let top = self.row(rows, 8.0);
+        code.into_iter().for_each(|code| self.mark(Mark::Code(code, top)));
+        self.line(t!("bank-guarantee"), style(10.0, false, WIDTH, 4.0), GREY, 18.0);
     }
 
     fn ticket(&mut self, line: &Line) {
@@ -319,8 +392,8 @@ impl<'a> Layout<'a> {
         self.y += 5.0;
     }
 
-    /// Adds cells side by side, on a new page if they do not fit.
-    fn row(&mut self, cells: Vec<Cell>, gap: f32) {
+    /// Adds cells side by side, on a new page if they do not fit. Returns their top.
+    fn row(&mut self, cells: Vec<Cell>, gap: f32) -> f32 {
         let height = cells.iter().map(|cell| cell.below + cell.paragraph.height()).fold(0.0, f32::max);
         if self.y + height > BOTTOM {
             self.pages.push(Vec::new());
@@ -332,7 +405,9 @@ impl<'a> Layout<'a> {
             self.lacks_glyphs |= cell.paragraph.lacks_glyphs;
             self.mark(Mark::Text(cell, self.y));
         }
+        let top = self.y;
         self.y += height + gap;
+        top
     }
 
     fn mark(&mut self, mark: Mark) {
@@ -343,6 +418,7 @@ impl<'a> Layout<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::bank_transfer::Account;
 
     #[test]
     fn a_long_receipt_continues_on_further_pages_and_is_always_the_same_bytes() {
@@ -352,6 +428,12 @@ mod tests {
         let receipt = Receipt {
             locale: holdfast_language::Locale::english(),
             is_credit_note: false,
+            instructions: Some(Instructions {
+                pay_by: text(),
+                reference: "RF18539007547034".into(),
+                euro_cents: Some(300),
+                account: Some(Account { holder: "Club".into(), iban: "DE71110220330123456789".into(), note: text() }),
+            }),
             label: "A-000001".into(),
             seller: [text(), text(), text()],
             tax_number: text(),
@@ -374,6 +456,7 @@ mod tests {
         let layout = Layout::of(&receipt, &fonts);
         let fits = |mark: &Mark| match mark {
             Mark::Text(cell, top) => top + cell.below + cell.paragraph.height() <= BOTTOM + 0.01,
+            Mark::Code(_, top) => top + CODE_SIDE <= BOTTOM,
             Mark::Rule(top) => *top < 792.0 - 36.0,
         };
         assert!(layout.pages.len() > 1 && layout.pages.iter().flatten().all(fits));

@@ -156,6 +156,7 @@ impl Receipt {
         receipt::Receipt {
             locale: Locale::current(),
             is_credit_note: self.is_credit_note(),
+            instructions: None,
             label: self.label.clone(),
             seller: [name, legal_name, address],
             tax_number,

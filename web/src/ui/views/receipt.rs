@@ -41,6 +41,7 @@ fn in_current_language(view: &ReceiptView) -> Receipt {
     Receipt {
         locale: Locale::current(),
         is_credit_note: view.kind == ReceiptKind::CreditNote,
+        instructions: None,
         label: view.label.clone(),
         seller: seller.map(|it| [it.name.clone(), it.legal_name.clone(), it.address.clone()]).unwrap_or_default(),
         tax_number: seller.map(|seller| seller.tax_number.clone()).unwrap_or_default(),
