@@ -31,9 +31,30 @@ struct OrderView {
     #[serde(default)]
     may_be_charged: bool,
     method: Option<String>,
+    bank_transfer: Option<BankTransfer>,
     #[serde(default)]
     exchanged: Vec<Details>,
     language: Option<String>,
+}
+
+/// The bank transfer of an order, as it is now.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct BankTransfer {
+    pub(super) reference: String,
+    pub(super) pay_by: Time,
+    /// `None` if the buyer must not pay.
+    pub(super) account: Option<BankAccount>,
+    pub(super) repayment_due: Option<Price>,
+    pub(super) repaid: Option<Price>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+pub(super) struct BankAccount {
+    pub(super) holder: String,
+    pub(super) iban: String,
+    #[serde(default)]
+    pub(super) note: String,
 }
 
 #[derive(Deserialize)]
@@ -87,6 +108,8 @@ pub(super) struct Order {
     pub(super) is_issued: bool,
     /// It is cancelled, but its payment is open or has taken money.
     pub(super) may_be_charged: bool,
+    pub(super) status: Option<OrderStatus>,
+    pub(super) bank_transfer: Option<BankTransfer>,
     pub(super) currency: Currency,
     total: Price,
     tickets: Vec<Ticket>,
@@ -214,6 +237,11 @@ impl Order {
         sold.into_iter().map(|(seller, tickets)| (seller, self.purchase_of(&tickets))).collect()
     }
 
+    /// Formats a time in the time zone of the first ticket's venue.
+    pub(super) fn time_at_venue(&self, time: Time) -> String {
+        self.tickets.first().map(|ticket| ticket.details.time_in_full(time)).unwrap_or_default()
+    }
+
     pub(super) fn has_date(&self) -> bool {
         self.tickets.iter().any(|ticket| ticket.details.starts_at.is_some())
     }
@@ -248,10 +276,12 @@ impl Order {
         Order::read_if(api, id, |_| true).await
     }
 
-    /// Like [`Order::read`], but `None` once the buyer has paid or their time is over.
+    /// Like [`Order::read`], but `None` once the buyer has paid, has chosen a bank transfer, or their time is over.
     pub(super) async fn read_live(api: &Signed, id: OrderId) -> Result<Option<Order>, HandlerError> {
-        let is_live =
-            |view: &OrderView| matches!(view.status, None | Some(OrderStatus::Created | OrderStatus::AwaitingPayment));
+        let is_live = |view: &OrderView| {
+            view.bank_transfer.is_none()
+                && matches!(view.status, None | Some(OrderStatus::Created | OrderStatus::AwaitingPayment))
+        };
         Order::read_if(api, id, is_live).await
     }
 
@@ -300,6 +330,8 @@ impl Order {
             is_from_waiting_list,
             is_issued,
             may_be_charged: view.may_be_charged,
+            status: view.status,
+            bank_transfer: view.bank_transfer,
             currency,
             total,
             tickets,

@@ -1,4 +1,5 @@
-//! The receipts and credit notes that an email carries: those that the entry of its event has issued.
+//! The receipts and credit notes that an email carries: those that the entry of its event has issued. A payment
+//! request has the same form.
 
 use holdfast_events::consumer::HandlerError;
 use holdfast_events::wire::{Price, Time};
@@ -10,24 +11,34 @@ use serde::Deserialize;
 use super::content::EmailContent;
 use super::format::{Details, money};
 use super::lookup::found;
-use crate::client::Signed;
+use super::orders::BankTransfer;
+use crate::client::{RequestError, Signed};
 
-/// A receipt or a credit note, as the API lists it.
+/// A receipt, a credit note or a payment request, as the API returns it.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(madsim, allow(dead_code, reason = "the simulator's emails have no attachments"))]
 pub(super) struct Receipt {
+    #[serde(default)]
     kind: String,
     #[serde(default)]
     language: String,
+    #[serde(default)]
     label: String,
     order_id: OrderId,
+    #[serde(alias = "requestedAt")]
     issued_at: Time,
+    /// Only a payment request has these two.
+    pub(super) bank_transfer: Option<BankTransfer>,
+    pub(super) expires_at: Option<Time>,
     #[serde(default)]
     seller: Seller,
+    #[serde(default)]
     method: String,
     #[serde(default)]
     online: bool,
+    #[serde(default)]
+    by_bank_transfer: bool,
     #[serde(default)]
     cause: String,
     #[serde(default)]
@@ -100,15 +111,19 @@ impl Receipt {
     }
 
     /// Adds the document's number, seller and tax to an email's text.
-    fn summarise(&self, content: EmailContent) -> EmailContent {
+    pub(super) fn summarise(&self, mut content: EmailContent) -> EmailContent {
         let Seller { name, legal_name, address, tax_number, tax_note } = &self.seller;
         let seller = [if legal_name.is_empty() { name } else { legal_name }, address].map(|text| text.lines());
         let seller: Vec<&str> = seller.into_iter().flatten().filter(|line| !line.is_empty()).collect();
-        let mut content =
-            content.line(if self.is_credit_note() { t!("credit-note") } else { t!("receipt") }, &self.label);
-        for (title, value) in
-            [(t!("seller"), seller.join(", ")), (t!("tax-number"), tax_number.clone()), (t!("note"), tax_note.clone())]
-        {
+        let is_request = self.bank_transfer.is_some();
+        let customer = self.customer_lines.iter().filter(|_| is_request).map(|line| line.value.as_str());
+        for (title, value) in [
+            (if self.is_credit_note() { t!("credit-note") } else { t!("receipt") }, self.label.clone()),
+            (t!("customer"), Vec::from_iter(customer).join(", ")),
+            (t!("seller"), seller.join(", ")),
+            (t!("tax-number"), tax_number.clone()),
+            (t!("note"), tax_note.clone()),
+        ] {
             content = if value.is_empty() { content } else { content.line(title, value) };
         }
         self.rates.iter().fold(content, |content, rate| {
@@ -127,6 +142,7 @@ impl Receipt {
     #[cfg(not(madsim))]
     fn in_current_language(&self) -> holdfast_printing::receipt::Receipt {
         use holdfast_language::Locale;
+        use holdfast_printing::bank_transfer::{Account, Instructions};
         use holdfast_printing::receipt;
 
         let (shown, percent) = (
@@ -152,11 +168,17 @@ impl Receipt {
             lines.iter().cloned().map(|CustomerLine { label, value }| receipt::CustomerLine { label, value }).collect()
         };
         let rate = |rate: &RateSum| [percent(&rate.tax_rate), shown(rate.net), shown(rate.tax), shown(rate.gross)];
+        let instructions = self.bank_transfer.clone().map(|transfer| Instructions {
+            pay_by: date(transfer.pay_by),
+            reference: transfer.reference,
+            euro_cents: self.gross.minor(self.currency).filter(|_| self.currency.code() == "EUR"),
+            account: transfer.account.map(|it| Account { holder: it.holder, iban: it.iban, note: it.note }),
+        });
         let Seller { name, legal_name, address, tax_number, tax_note } = self.seller.clone();
         receipt::Receipt {
             locale: Locale::current(),
             is_credit_note: self.is_credit_note(),
-            instructions: None,
+            instructions,
             label: self.label.clone(),
             seller: [name, legal_name, address],
             tax_number,
@@ -167,7 +189,11 @@ impl Receipt {
             correction: self.correction.as_ref().map(|it| (date(it.corrected_at), customer_lines(&it.customer_lines))),
             date: date(self.issued_at),
             order_number: holdfast_events::order_number::order_number(&self.order_id.to_string()),
-            method: if self.online { "online".into() } else { self.method.clone() },
+            method: match &self.method {
+                _ if self.online => "online".into(),
+                _ if self.by_bank_transfer => "bank_transfer".into(),
+                method => method.clone(),
+            },
             cause: self.cause.clone(),
             corrects: self.corrects.clone(),
             cancels: self.cancels.clone(),
@@ -182,6 +208,15 @@ impl Receipt {
 pub(super) async fn issued_at(api: &Signed, order: OrderId, time_ms: u64) -> Result<Vec<Receipt>, HandlerError> {
     let receipts = found(api.get::<Vec<Receipt>>(&format!("/api/services/orders/{order}/receipts")).await)?;
     Ok(receipts.into_iter().flatten().filter(|receipt| receipt.issued_at.ms == time_ms).collect())
+}
+
+/// Returns an order's payment request in the current language; `None` unless the order waits for a bank transfer.
+pub(super) async fn payment_request(api: &Signed, order: OrderId) -> Result<Option<Receipt>, HandlerError> {
+    let request = match api.get::<Receipt>(&format!("/api/services/orders/{order}/bank-transfer")).await {
+        Err(RequestError::Refused { status: 409, .. }) => None,
+        response => found(response)?,
+    };
+    Ok(request.map(|request| Receipt { language: holdfast_language::Locale::current().tag().into(), ..request }))
 }
 
 /// Adds the documents to an email that reports an order's money.

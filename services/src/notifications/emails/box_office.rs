@@ -4,6 +4,7 @@
 use holdfast_events::wire::refunds::{IssueMethod, Refund, RefundChannel, RefundReason, RefundState};
 use holdfast_ledger::id::RefundId;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 
 use super::prelude::*;
 
@@ -13,9 +14,10 @@ const REPAID: Template = Template::limited("repaid", "repayments");
 pub(super) const TEMPLATES: &[Template] = &[REPAYMENT_DUE, INVOICE_CANCELLED, REPAID];
 
 #[derive(Default, Deserialize)]
-#[serde(default)]
+#[serde(default, rename_all = "camelCase")]
 struct Refunds {
     method: Option<IssueMethod>,
+    bank_transfer: Option<IgnoredAny>,
     refunds: Vec<ListedRefund>,
 }
 
@@ -38,11 +40,15 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     let order = order.unwrap_or_default();
     let now = order.refunds.iter().find(|it| it.id == refund.id);
     let content = match refund.status {
+        RefundState::Done if now.is_some_and(|it| it.unpaid) && order.bank_transfer.is_some() => {
+            super::bank_transfers::voided
+        }
         RefundState::Done if now.is_some_and(|it| it.unpaid) => invoice_cancelled,
         RefundState::Done => repaid,
         // A refund at the counter is owed and repaid in one step, and needs one email.
         _ if now.is_none_or(|it| it.status != RefundState::Owed) => return Ok(()),
         _ if order.method == Some(IssueMethod::Invoice) => invoice_due,
+        _ if order.bank_transfer.is_some() => transfer_due,
         _ => repayment_due,
     };
     let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
@@ -64,6 +70,11 @@ fn repayment_due(about: About<'_>, refund: &Refund, purchase: Purchase) -> Email
 fn invoice_due(about: About<'_>, refund: &Refund, purchase: Purchase) -> EmailContent {
     let amount = money(refund.amount, refund.currency);
     due(about, refund, purchase, t!("email-got-tickets-on-invoice", amount))
+}
+
+fn transfer_due(about: About<'_>, refund: &Refund, purchase: Purchase) -> EmailContent {
+    let amount = money(refund.amount, refund.currency);
+    due(about, refund, purchase, t!("email-bank-organiser-repays", amount))
 }
 
 fn due(about: About<'_>, refund: &Refund, purchase: Purchase, promise: String) -> EmailContent {

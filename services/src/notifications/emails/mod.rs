@@ -3,6 +3,7 @@
 //! A file has `TEMPLATES`, its kinds of emails, and `handle`, which gets every event and ignores those of others.
 
 mod account;
+mod bank_transfers;
 mod box_office;
 mod changes;
 mod credit_notes;
@@ -52,6 +53,7 @@ macro_rules! features {
 
 features! {
     account,
+    bank_transfers,
     box_office,
     changes,
     credit_notes,

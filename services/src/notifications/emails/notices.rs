@@ -136,6 +136,12 @@ impl Notices {
             NoticeKind::Reminder if held.is_empty() || now_ms >= show.starts_at.ms => return Ok(()),
             NoticeKind::Reminder => reminder(about, notice, &show, listed),
         };
+        if let Some(order) = notice.order_id.filter(|_| notice.awaits_bank_transfer.is_some()) {
+            let Some(for_order) = super::bank_transfers::with_deadline(mailer, content, order).await? else {
+                return Ok(());
+            };
+            content = for_order;
+        }
         content.shows.insert(notice.show_id, facts);
         if held.is_empty() {
             return mailer.send(user, &content).await;

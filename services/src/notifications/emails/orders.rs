@@ -42,7 +42,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
                     .await,
             )
         }
-        (EventType::OrderCancelled, _) if body.hold.is_some() => Ok(()),
+        (EventType::OrderCancelled, _) if body.hold.is_some() || body.bank_transfer.is_some() => Ok(()),
         (EventType::OrderCancelled, Some(CancelReason::Expired)) => tell_end(mailer, about, is_restored, expired).await,
         (EventType::OrderCancelled, Some(CancelReason::Withdrawn)) => {
             tell_end(mailer, about, is_restored, unavailable).await
@@ -69,7 +69,11 @@ async fn tell_end(
 
 async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {
     let purchase = order.purchase();
-    let thanks = if purchase.is_free { t!("email-thank-order") } else { t!("email-thank-payment") };
+    let thanks = match order.bank_transfer {
+        Some(_) => t!("email-bank-confirmed"),
+        None if purchase.is_free => t!("email-thank-order"),
+        None => t!("email-thank-payment"),
+    };
     let content =
         EmailContent::new(CONFIRMED, about, t!("email-your-tickets-event", event = purchase.event), t!(BUYER))
             .says(thanks)

@@ -15,7 +15,8 @@ use super::transfers::{resale, sent, transfer};
 use super::*;
 
 /// The emails of the back office, which stay English.
-const TO_SELLERS: [&str; 4] = ["sale", "sale-refunded", "refund-asked", "payout"];
+const TO_SELLERS: [&str; 6] =
+    ["sale", "sale-refunded", "refund-asked", "payout", "bank-sale-overdue", "bank-account-changed"];
 /// The names and texts that sellers have typed in these tests.
 const TYPED: &str = "Dodgers Giants Oracle Park Quartet Wigmore Hall Riverside Ltd Quay Basel Gala";
 
@@ -137,9 +138,10 @@ async fn no_email_to_a_buyer_has_text_from_outside_the_catalogue() {
         of_user(EventType::UserNotified, More::News(News::DeliverySent(order()))),
     ];
     let others = sent(&routes, &others).await;
+    let [waiting, ended] = bank_transfers::each_kind(&routes).await;
 
     let mut missing = declared();
-    for email in [usual, others].iter().flat_map(|sent| sent.0.lock().unwrap().clone()) {
+    for email in [usual, others, waiting, ended].iter().flat_map(|sent| sent.0.lock().unwrap().clone()) {
         let text = all_text(&email);
         assert_eq!(&english_words(&text) - &english_words(TYPED), BTreeSet::new(), "{}: {text}", email.name());
         missing.remove(email.name().split('.').next().unwrap());

@@ -1,6 +1,7 @@
 //! Notifications, from an event on a broker to the emails and webhooks that follow.
 
 mod alerts;
+mod bank_transfers;
 mod exchanges;
 mod languages;
 mod mails;
