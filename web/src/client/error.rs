@@ -11,8 +11,13 @@ use serde_json::{Map, Value};
 
 const OUT_OF_DATE: &str = "form_out_of_date";
 /// Rejections for what an account lacks. The page of the form explains them.
-const NEEDS_MORE_OF_ACCOUNT: [&str; 4] =
-    ["account_required", "verified_account_required", "organiser_not_approved", "email_not_proven"];
+const NEEDS_MORE_OF_ACCOUNT: [&str; 5] = [
+    "account_required",
+    "bank_transfers_not_permitted",
+    "verified_account_required",
+    "organiser_not_approved",
+    "email_not_proven",
+];
 
 /// One error, and the field that it is about.
 #[derive(Debug, Clone, Deserialize)]

@@ -97,6 +97,10 @@ impl OperatorLayout {
             "tickets" => "The tickets are on their way.",
             "erased" => "The guest's address is erased.",
             "approved" => "The account is approved.",
+            "transfers-allowed" => "The organiser may take bank transfers, once they have entered their bank account.",
+            "transfers-forbidden" => {
+                "The organiser takes no new bank transfers, and waiting orders no longer show the account."
+            }
             "unapproved" => "The approval has ended. What is on sale stays on sale.",
             "test" => "The test email is requested. Its result appears in the checklist.",
             "check" => "The check has started.",

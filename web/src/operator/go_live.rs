@@ -52,7 +52,7 @@ fn sellers(facts: &GoLiveView) -> (bool, String) {
 
 fn provider(facts: &GoLiveView) -> (bool, String) {
     match &*facts.provider {
-        _ if facts.payments_off => (true, "None. Customers pay in another system.".into()),
+        _ if facts.payments_off => (true, "None. Customers pay by bank transfer, or in another system.".into()),
         "stripe_live" => (true, "Stripe, with a live key.".into()),
         "stripe_test" => (false, "Stripe. It has made no charge with a live key yet.".into()),
         _ => (false, "The sandbox. Nobody is charged.".into()),

@@ -70,6 +70,7 @@ pub fn routes() -> PageRoutes {
         .page("/operator/sellers", Load::Exempt, sellers::show)
         .form("/operator/sellers", "/policy", Load::Exempt, sellers::set_policy)
         .form("/operator/sellers", "/approve", Load::Exempt, sellers::approve)
+        .form("/operator/sellers", "/bank-transfers", Load::Exempt, sellers::permit_transfers)
         .page("/operator/go-live", Load::Exempt, go_live::show)
         .form("/operator/go-live", "/test-email", Load::Exempt, go_live::send_test_email)
         .page("/operator/webhooks", Load::Exempt, webhooks::show)

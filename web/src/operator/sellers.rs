@@ -1,4 +1,4 @@
-//! Who may sell: the shop's policy, and the approval of accounts.
+//! Who may sell: the shop's policy, the approval of accounts, and their permission to take bank transfers.
 
 use askama::Template;
 use axum::response::Response;
@@ -116,4 +116,15 @@ pub async fn approve(visit: Visit, uri: Uri, form: Form) -> Result<Response, Pag
     visit.signed_in()?;
     let what = set_approval(&visit, &form).await;
     settled(&visit, &uri, &form, what).await
+}
+
+/// `POST /operator/sellers/bank-transfers`: lets the account `allow` take bank transfers, or forbids that for `forbid`.
+pub async fn permit_transfers(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let is_allowed = form.get("forbid").is_empty();
+    let (id, what) =
+        if is_allowed { (form.get("allow"), "transfers-allowed") } else { (form.get("forbid"), "transfers-forbidden") };
+    let path = format!("/api/operator/users/{}/organiser", encoded(id));
+    let saved = visit.api.put(path, json!({ "bankTransfers": is_allowed })).send().await;
+    settled(&visit, &uri, &form, saved.map(|_| what)).await
 }

@@ -23,7 +23,7 @@ use crate::ui::visit::{Visit, go};
 /// Returns whether a code could apply to an order of an organised show, and a new order would replace it.
 pub fn takes_code(order: &Order) -> bool {
     let is_plain = |line: &Line| line.category.category_id.is_some() && !line.resale && line.discount.is_none();
-    !order.from_waiting_list && !order.hold && order.tickets.iter().all(is_plain)
+    !order.from_waiting_list && !order.hold && order.bank_transfer.is_none() && order.tickets.iter().all(is_plain)
 }
 
 /// Returns whether the discount with which a show was read lowers a line's price.

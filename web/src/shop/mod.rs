@@ -1,6 +1,7 @@
 //! The buyers' pages: finding a show, choosing tickets, waiting, and paying.
 
 mod answers;
+pub mod bank_transfer;
 mod buyer_name;
 pub mod calendar;
 mod catalogue;
@@ -58,6 +59,10 @@ pub fn routes() -> PageRoutes {
         .page("/orders/{id}", Load::Exempt, orders::show)
         .form("/orders/{id}", "/pay", Load::Exempt, paying::pay)
         .form("/orders/{id}", "/another-way", Load::Exempt, paying::another_way)
+        .form("/orders/{id}", "/bank-transfer", Load::Exempt, bank_transfer::request)
+        .form("/orders/{id}", "/sign-up", Load::Exempt, bank_transfer::release_and_sign_up)
+        .form("/orders/{id}", "/verification", Load::Exempt, bank_transfer::send_link)
+        .page("/orders/{id}/payment-request.pdf", Load::Exempt, bank_transfer::pdf)
         .page("/orders/{id}/answers", Load::Exempt, answers::show)
         .form("/orders/{id}/answers", "", Load::Exempt, answers::save)
         .form("/orders/{id}", "/address", Load::Exempt, orders::correct_address)

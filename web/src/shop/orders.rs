@@ -4,18 +4,20 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_api::app::card_form::CardForm;
+use holdfast_api::model::bank_transfers::{BankObstacleName, BankOfferView};
 use holdfast_api::model::questions::KindName;
 use holdfast_api::model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_language::t;
 use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::event::EventType;
-use holdfast_ledger::id::OrderId;
+use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_printing::receipt::Receipt;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::json;
 
+use super::bank_transfer::{self, obstacle_text};
 use super::checkout::Checkout;
 use super::order_changes::OrderChangesExt;
 use super::placing::IN_THE_WAY;
@@ -27,9 +29,10 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Held, HeldExt};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::receipt::printed;
+use crate::ui::views::receipt::{printed, printed_request};
 use crate::ui::views::{
-    Change, ChangeExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt, RefundExt, SeatExt,
+    BankTransferExt, Change, ChangeExt, IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt,
+    RefundExt, SeatExt, Unchanged,
 };
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -68,6 +71,11 @@ pub(super) struct OrderPage {
     /// The buyer has tried to place another order, which this one prevents.
     is_in_the_way: bool,
     takes_payments: bool,
+    /// What a request for a bank transfer would get. `None` if the organiser offers none.
+    bank_offer: Option<BankOfferView>,
+    pub(super) has_chosen_transfer: bool,
+    /// Present while the order waits for a bank transfer.
+    payment_request: Option<Receipt>,
     cards: Vec<TestCard>,
     /// The provider's own form in their place.
     card_form: Option<CardForm>,
@@ -86,10 +94,50 @@ pub(super) struct OrderPage {
     checkout: Checkout,
 }
 
+/// A ticket in the rejection `ticket_changed`.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ChangedTicket {
+    ticket_id: TicketId,
+    before: Unchanged,
+}
+
 impl OrderPage {
     /// Shows a rejected form as it was sent, below an alert unless that is empty.
     pub(super) fn reject(&mut self, form_state: FormState, alert: String) {
         (self.form_state, self.alert) = (form_state, alert);
+    }
+
+    /// Marks the changed tickets that a rejection has reported. The order no longer has them.
+    pub(super) fn mark_changes(&mut self, error: &PageError) {
+        for changed in error.member_as::<Vec<ChangedTicket>>("changes").unwrap_or_default() {
+            if let Some(line) = self.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
+                line.was = Some(changed.before);
+            }
+        }
+    }
+
+    /// Returns whether the checkout shows the bank transfer in place of the cards.
+    fn shows_transfer(&self) -> bool {
+        self.bank_offer.is_some() && (self.has_chosen_transfer || !self.takes_payments)
+    }
+
+    pub(super) fn bank_obstacle(&self) -> Option<BankObstacleName> {
+        self.bank_offer?.reason
+    }
+
+    /// Returns the time by which the buyer would have to transfer.
+    fn offered_pay_by(&self) -> String {
+        self.bank_offer.and_then(|offer| offer.pay_by).map(|time| self.order.at_venue(&time).text).unwrap_or_default()
+    }
+
+    fn asks_buyer_name(&self) -> bool {
+        self.questions.iter().any(|question| question.asked.is_buyer_name)
+    }
+
+    /// Returns the provider's card form, if the page shows it.
+    fn shown_card_form(&self) -> Option<&CardForm> {
+        self.card_form.as_ref().filter(|_| self.order.is_payable() && !self.shows_transfer())
     }
 
     pub(super) fn reject_code(&mut self, problem: String) {
@@ -202,7 +250,7 @@ impl OrderPage {
     /// have ended it yet.
     fn may_be_charged(&self) -> bool {
         let has_money = self.awaits_lost_payment || !self.late_payments.is_empty();
-        self.order.may_be_charged || (self.order.is_open() && has_money)
+        self.order.bank_transfer.is_none() && (self.order.may_be_charged || (self.order.is_open() && has_money))
     }
 
     fn has_payment(&self, status: PaymentStatus) -> bool {
@@ -241,11 +289,13 @@ struct FromBank {
 
 /// `GET /orders/{id}`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
-    let asked = uri.query().unwrap_or_default();
+    let query = uri.query().unwrap_or_default();
+    let asked = query.split('&').find(|pair| *pair != bank_transfer::CHOSEN).unwrap_or_default();
     let notice = match asked {
         "done=extended" => t!("order-you-have-more-time"),
         "done=cancelled" => t!("order-tickets-released-nothing-charged"),
         "done=address" => t!("order-address-corrected-tickets-on"),
+        "done=link" => t!("bank-link-sent"),
         "done=name" => t!("order-your-name-is-saved"),
         "done=next-price" => t!("order-not-enough-tickets-were"),
         "done=other-seats" => {
@@ -254,9 +304,10 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         _ => "",
     };
     let mut order = found(&visit, &id, notice).await?;
-    if asked == "done=cancelled" && order.may_be_charged() {
+    if asked == "done=cancelled" && (order.may_be_charged() || order.order.bank_transfer.is_some()) {
         order.notice = "";
     }
+    order.has_chosen_transfer = query.split('&').any(|pair| pair == bank_transfer::CHOSEN);
     order.leads_on = asked == TO_BANK;
     order.is_in_the_way = asked == IN_THE_WAY;
     // The URL stays for the next attempt, whose bank has not been asked yet.
@@ -268,7 +319,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 /// Returns the order's page. If it has the provider's card form, its policy allows the form's files.
 pub(super) fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, PageError> {
     let mut response = page(status, order)?;
-    if let Some(card_form) = order.card_form.as_ref().filter(|_| order.order.is_payable()) {
+    if let Some(card_form) = order.shown_card_form() {
         response.extensions_mut().insert(card_form.policy());
     }
     Ok(response)
@@ -292,22 +343,25 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         answers,
         pending_order_id,
         includes_tax,
-        ..
+        bank_offer,
+        payment_request,
     } = whole?.json()?;
-    if order.undone_names().is_some() && order.money_refunds().is_empty() {
+    if (order.undone_names().is_some() || order.is_voided()) && order.money_refunds().is_empty() {
         history.retain(|change| change.event != EventType::OrderRefunded.name());
     }
     let is_open =
         |it: &Payment| !it.is_late() && matches!(it.status, PaymentStatus::Requested | PaymentStatus::Authorized);
     let is_payment_open = awaits_lost_payment || late_payments.is_empty() || payment.as_ref().is_some_and(is_open);
     let refresh_s = match order.status {
+        _ if order.bank_transfer.is_some() => None,
         OrderStatus::Created if order.expires_in_seconds > 0 => Some(order.expires_in_seconds + 1),
         OrderStatus::AwaitingPayment => Some(2),
         _ if order.may_be_charged && is_payment_open => Some(OPEN_ATTEMPT_S),
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
     let (checkout, refund_rule) = Checkout::of(visit, &order, show.map(Into::into));
-    let takes_payments = visit.pages.app.settings.takes_payments;
+    let takes_payments = visit.takes_cards();
+    let payment_request = payment_request.as_ref().filter(|_| order.awaits_transfer()).map(printed_request);
     let card_form = visit.card_form.clone().filter(|_| takes_payments && !order.is_free());
     let name = order.name.as_deref().unwrap_or_default();
     let form_state = FormState::of(&[("token", test_cards()[0].token), ("email", &email.email), ("name", name)]);
@@ -334,6 +388,9 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         alert: String::new(),
         notice,
         takes_payments,
+        bank_offer: bank_offer.filter(|offer| offer.reason != Some(BankObstacleName::NotOffered)),
+        has_chosen_transfer: false,
+        payment_request,
         cards: test_cards(),
         card_form,
         key: fresh_key(),
@@ -369,7 +426,9 @@ pub async fn extend(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     visit.buyer()?;
     let path = format!("/api/orders/{}/extend", encoded(&id));
     let done = visit.api.post(path, json!({})).once(form.get("key")).send().await;
-    settled(&visit, &id, done.map(|_| "extended")).await
+    let choice = if form.get("pay").is_empty() { String::new() } else { format!("&{}", bank_transfer::CHOSEN) };
+    let extended = format!("extended{choice}");
+    settled(&visit, &id, done.map(|_| extended.as_str())).await
 }
 
 /// `POST /orders/{id}/cancel`

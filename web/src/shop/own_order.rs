@@ -9,7 +9,7 @@ use crate::ui::visit::Visit;
 pub async fn own_order(visit: &Visit, id: &str) -> Result<Order, PageError> {
     let path = format!("/api/orders/{}", encoded(id));
     let order: Order = read_or_stale(&visit.api, &path, &[]).await?.json()?;
-    if order.method.is_some() || order.hold {
+    if order.method.is_some() || order.hold || order.bank_transfer.is_some() {
         // Only the buyer gets this one.
         read_or_stale(&visit.api, &format!("{path}/email"), &[]).await?;
     }

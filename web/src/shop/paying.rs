@@ -3,7 +3,6 @@
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_language::t;
-use holdfast_ledger::id::TicketId;
 use http::StatusCode;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -17,7 +16,7 @@ use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::ui::form::{Form, FormState};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{OrderExt, Unchanged, decline_message};
+use crate::ui::views::{OrderExt, decline_message};
 use crate::ui::visit::{Visit, go};
 
 /// The response to a payment, or to the confirmation of a free order.
@@ -25,14 +24,6 @@ use crate::ui::visit::{Visit, go};
 #[serde(rename_all = "camelCase")]
 struct Started {
     next_action: Option<IgnoredAny>,
-}
-
-/// A ticket in the rejection `ticket_changed`.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct ChangedTicket {
-    ticket_id: TicketId,
-    before: Unchanged,
 }
 
 async fn start(visit: &Visit, id: &str, form: &Form) -> Result<ApiResponse, PageError> {
@@ -68,12 +59,7 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
             // Otherwise the order itself shows what has happened to it in between.
             if order.order.is_payable() {
                 order.reject(form.refused(&error), refusal_message(&error));
-                // The order no longer has what this rejection has reported.
-                for changed in error.member_as::<Vec<ChangedTicket>>("changes").unwrap_or_default() {
-                    if let Some(line) = order.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
-                        line.was = Some(changed.before);
-                    }
-                }
+                order.mark_changes(&error);
             }
             shown(error.status, &order)
         }

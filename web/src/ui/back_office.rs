@@ -26,6 +26,7 @@ impl Chrome {
         let pages = [
             (EVENTS, "Events", "/sell", true),
             (ORDERS, "Find an order", "/sell/orders", has_counter),
+            (ORDERS, "Bank transfers", "/sell/bank-transfers", has_counter && version.has_bank_transfers()),
             (ORDERS, "Refund requests", "/refund-requests", manages),
             (BOX_OFFICE, "Sell", "/sell/box-office", has_counter),
             (BOX_OFFICE, "Totals", "/sell/box-office/totals", has_counter),
@@ -33,6 +34,7 @@ impl Chrome {
             (REPORTS, "Payouts", "/sell/payouts", manages),
             (REPORTS, "Accounts", "/sell/accounts", manages && version.has_receipts()),
             (SETTINGS, "Profile", "/sell/profile", manages && version.has_organisers()),
+            (SETTINGS, "Bank account", "/sell/bank-account", manages && version.has_bank_transfers()),
             (SETTINGS, "Staff", "/sell/staff", manages && version.has_organisers()),
             (SETTINGS, "Webhooks", "/sell/webhooks", manages && version.has_receipts()),
             (SETTINGS, "For developers", "/api/docs", manages),

@@ -193,6 +193,13 @@ impl FormState {
         FormState { values, field_errors: Vec::new() }
     }
 
+    /// Fills in a field that is empty.
+    pub fn propose(&mut self, name: &str, value: &str) {
+        if self.is(name, "") {
+            self.values.insert(0, (name.into(), value.into()));
+        }
+    }
+
     /// Adds the field errors of `error`.
     pub fn add_error(&mut self, error: &PageError) {
         self.field_errors.extend(error.field_errors.iter().cloned());

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use holdfast_language::{Message, message};
 
-use super::views::{Order, OrderExt, Place, Seat, SeatExt, Standing, Waiting, WaitingExt};
+use super::views::{BankTransferExt, Order, OrderExt, Place, Seat, SeatExt, Standing, Waiting, WaitingExt};
 use super::when;
 use crate::client::api::Api;
 
@@ -61,6 +61,11 @@ impl Reminder {
             _ => order.title(),
         };
         let (page, left_s) = (format!("/orders/{}", order.id), Some(order.expires_in_seconds));
+        if let Some(pay_by) = order.pay_by() {
+            let sentence =
+                if order.asks_for_transfer() { message("bank-bar").with("date", pay_by.day) } else { sentence };
+            return Some(Reminder { sentence, name, page, left_s: None, is_due: true });
+        }
         order.is_payable().then_some(Reminder { sentence, name, page, left_s, is_due: true })
     }
 

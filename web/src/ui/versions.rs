@@ -167,6 +167,10 @@ impl ClusterVersion {
         Feature::DayTickets.enabled(self.0)
     }
 
+    pub fn has_bank_transfers(self) -> bool {
+        Feature::BankTransfers.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

@@ -13,10 +13,11 @@ use serde_json::json;
 
 use super::choice::{self, Offer};
 use super::proposal::{self, Proposed};
-use super::read_show;
+use super::{bank_transfers, read_show};
 
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
+use crate::seller::organiser::bank_account;
 use crate::shop::shows::map::SeatMap;
 use crate::shop::shows::staff_seats::{self, StaffSeats};
 use crate::shop::shows::view::View;
@@ -71,6 +72,8 @@ struct CounterPage {
     sale: Option<Sale>,
     /// The code whose discount the total has. May be empty.
     applied: String,
+    /// The organiser has an account to which customers can transfer.
+    takes_transfers: bool,
     form_state: FormState,
     key: String,
     notice: &'static str,
@@ -93,6 +96,7 @@ impl CounterPage {
         let sale = if issued.is_empty() { None } else { Some(Sale::read(visit, &show, issued).await?) };
         let categories = show.categories.iter().filter(|it| map.as_ref().is_none_or(|map| map.has_category(&it.id)));
         let offers = Offer::all(&show, categories, visit.now_ms());
+        let account = bank_account::of_workplace(visit).await;
         let (chrome, form_state, key) =
             (Chrome::new(visit, back_office::BOX_OFFICE), FormState::default(), fresh_key());
         Ok(CounterPage {
@@ -103,6 +107,7 @@ impl CounterPage {
             sale,
             proposed: None,
             applied: String::new(),
+            takes_transfers: account.permitted && account.iban.is_some(),
             form_state,
             key,
             notice: "",
@@ -209,6 +214,12 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
     let issued = match choice::body(&form) {
         Ok(_) if form.get("method").is_empty() && form.get("seats").is_empty() => {
             return with_proposal(&visit, &id, &form, "").await;
+        }
+        Ok(body) if form.get("method") == bank_transfers::METHOD => {
+            match bank_transfers::order_at_counter(&visit, &id, &form, body).await {
+                Ok(response) => return Ok(response),
+                Err(error) => Err(error),
+            }
         }
         Ok(body) => visit.api.post(format!("/api{path}/issue"), body).once(form.get("key")).send().await,
         Err(error) => Err(error),

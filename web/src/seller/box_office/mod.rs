@@ -1,5 +1,6 @@
 //! The box office of a show: the counter, its totals, and the show's orders. The API decides who may use each page.
 
+mod bank_transfers;
 mod choice;
 mod counter;
 mod exchange;
@@ -18,6 +19,7 @@ use crate::ui::visit::Visit;
 pub fn routes() -> PageRoutes {
     PageRoutes::default()
         .page("/sell/orders", Load::Exempt, orders::of_all_shows)
+        .page("/sell/bank-transfers", Load::Exempt, bank_transfers::find)
         .page("/sell/box-office", Load::Exempt, orders::choose_date)
         .page("/sell/box-office/totals", Load::Exempt, totals::of_all_shows)
         .page("/sell/shows/{id}/box-office", Load::Exempt, counter::show)
@@ -40,6 +42,12 @@ pub fn routes() -> PageRoutes {
         .form("/sell/shows/{id}/orders/{order}", "/email", Load::Exempt, order::correct_email)
         .form("/sell/shows/{id}/orders/{order}", "/name", Load::Exempt, order::correct_name)
         .form("/sell/shows/{id}/orders/{order}", "/resend", Load::Exempt, order::resend)
+        .page("/sell/shows/{id}/orders/{order}/payment-request.pdf", Load::Exempt, bank_transfers::pdf)
+        .form("/sell/shows/{id}/orders/{order}", "/confirm", Load::Exempt, bank_transfers::confirm)
+        .form("/sell/shows/{id}/orders/{order}", "/pay-by", Load::Exempt, bank_transfers::reschedule)
+        .form("/sell/shows/{id}/orders/{order}", "/request-to", Load::Exempt, bank_transfers::correct_email)
+        .form("/sell/shows/{id}/orders/{order}", "/release", Load::Exempt, bank_transfers::release)
+        .form("/sell/shows/{id}/orders/{order}", "/received", Load::Exempt, bank_transfers::record_money)
 }
 
 async fn read_show(visit: &Visit, id: &str) -> Result<Show, PageError> {

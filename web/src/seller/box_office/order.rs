@@ -18,7 +18,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{IssuedExt, Line, Order, OrderExt, OrderRefundsExt, RefundExt, Show};
+use crate::ui::views::{BankTransferExt, IssuedExt, Line, Order, OrderExt, OrderRefundsExt, RefundExt, Show};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 use crate::wallet::my_tickets::pdf_of;
@@ -69,6 +69,11 @@ impl OrderPage {
         line.refundable.unwrap_or(line.price).minor(self.order.currency).unwrap_or_default()
     }
 
+    /// Returns whether transferred money has to go back. That is no refund, so it cannot be withdrawn.
+    fn has_transferred_money(&self) -> bool {
+        self.order.bank_transfer.as_ref().is_some_and(|transfer| transfer.repayment_due.is_some())
+    }
+
     fn can_relist(&self, line: &Line) -> bool {
         line.off_sale && self.order.may_refund && !self.show.is_cancelled()
     }
@@ -89,6 +94,13 @@ impl OrderPage {
             "name" => "The name is saved.",
             "relist" => "The seat goes on sale again.",
             "repaid" => "The repayment is recorded.",
+            "requested" => "The payment request is on its way to the customer.",
+            "rescheduled" => "The new date is saved, and on its way to the buyer.",
+            "confirmed" => "The payment is confirmed, and the tickets are on their way to the buyer.",
+            "confirmed-before" => "This order was confirmed already. If its money has come twice, return it once.",
+            "released" => "The order has ended, and the buyer is told not to pay.",
+            "received" => "The amount is recorded.",
+            "unpaid" if self.order.is_voided() => "The confirmation is void.",
             "unpaid" => "The invoice is cancelled.",
             "withdrawn" => "The refund is withdrawn.",
             "email" | "resend" => "The tickets are on their way to the buyer’s address.",
@@ -115,7 +127,12 @@ pub async fn pdf(visit: Visit, Path(ids): Path<Ids>) -> Result<Response, PageErr
 }
 
 /// Leads to the order's page, which reports what was `done`, or shows it with the reason why it was not.
-async fn settled(visit: &Visit, ids: &Ids, form: &Form, done: Result<&str, PageError>) -> Result<Response, PageError> {
+pub(super) async fn settled(
+    visit: &Visit,
+    ids: &Ids,
+    form: &Form,
+    done: Result<&str, PageError>,
+) -> Result<Response, PageError> {
     match done {
         Ok(done) => Ok(go(&format!("/sell{}?done={done}", path(ids)))),
         Err(error) if error.is_correctable() => {

@@ -1,5 +1,6 @@
-//! The pages about an organiser themselves: their profile, their staff, and the links that they email.
+//! The pages about an organiser themselves: their profile, their bank account, their staff, and the links that they email.
 
+pub mod bank_account;
 mod links;
 mod profile;
 mod staff;
@@ -19,6 +20,10 @@ pub fn routes() -> PageRoutes {
         .page("/sell/profile", Load::Exempt, profile::show)
         .form("/sell/profile", "/save", Load::Exempt, profile::save)
         .form("/sell/profile", "/logo", Load::Exempt, profile::change_logo)
+        .page("/sell/bank-account", Load::Exempt, bank_account::show)
+        .form("/sell/bank-account", "/save", Load::Exempt, bank_account::save)
+        .form("/sell/bank-account", "/remove", Load::Exempt, bank_account::remove)
+        .form("/sell/bank-account", "/allow", Load::Exempt, bank_account::allow)
         .page("/sell/staff", Load::Exempt, staff::show)
         .form("/sell/staff", "/invite", Load::Exempt, staff::invite)
         .form("/sell/staff", "/remove", Load::Exempt, staff::remove)

@@ -5,6 +5,7 @@ use holdfast_ledger::identity::normalised;
 use holdfast_ledger::show_times::lasts_several_days;
 use serde_json::{Value, json};
 
+use super::bank_terms;
 use super::category::quantity_in;
 use super::deadline::{self, Deadline};
 use crate::client::error::PageError;
@@ -30,7 +31,7 @@ const DEADLINES: [&Deadline; 2] = [&deadline::REFUNDS, &deadline::TRANSFERS];
 
 pub fn fields() -> Vec<&'static str> {
     let others = ["currency", "timeZone", USUAL_ZONE, LIMIT, VERIFIED, NO_RESALE, ASKS_NAME, TAX_RATE, CAPACITY];
-    [&TEXTS[..], &TIMES, &DEADLINES.map(|deadline| deadline.field), &others].concat()
+    [&TEXTS[..], &TIMES, &DEADLINES.map(|deadline| deadline.field), &others, &bank_terms::FIELDS].concat()
 }
 
 /// Returns whether a form uses the fields that are folded away.
@@ -69,6 +70,7 @@ impl Details {
             (ASKS_NAME, ticked(self.0[ASKS_NAME] == true)),
             (NO_RESALE, ticked(self.0["resaleAllowed"] == false)),
         ];
+        values.extend(bank_terms::values(&self.0[bank_terms::OFFERED]));
         values.extend(TEXTS.map(|name| (name, self.text(name).to_string())));
         values.extend(TIMES.map(|name| (name, time(name))));
         let starts_ms = self.ms(STARTS).unwrap_or_default();
@@ -126,6 +128,9 @@ impl Details {
         };
         if form.fields().iter().any(|(name, _)| name == CAPACITY) {
             body[CAPACITY] = json!(capacity(form)?);
+        }
+        if let Some(terms) = bank_terms::read(form)? {
+            body[bank_terms::OFFERED] = terms;
         }
         for name in TIMES {
             let ms = time_field::read(form, name, Some(&zone), saved.ms(name))?;

@@ -3,10 +3,12 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::bank_transfers::OwnBankAccountView;
 use http::Uri;
 use serde_json::Value;
 
 use super::all_dates::{self, AllDates};
+use super::bank_terms;
 use super::details::{CORRECTION, Details, fields};
 use super::show::{own, saved_for, saved_with_start};
 use crate::client::error::PageError;
@@ -24,6 +26,7 @@ struct EditPage {
     form_state: FormState,
     alert: String,
     all_dates: AllDates,
+    bank_account: OwnBankAccountView,
     /// Whether the cluster has addresses, ends and corrections of names.
     has_productions: bool,
     /// Whether the form asks what a new name means for the buyers.
@@ -33,14 +36,20 @@ struct EditPage {
 const OTHER_EVENT: &str = "isOtherEvent";
 
 impl EditPage {
-    async fn new(visit: &Visit, show: Show, form_state: FormState, sent: Option<&Form>) -> Result<EditPage, PageError> {
+    async fn new(
+        visit: &Visit,
+        show: Show,
+        mut form_state: FormState,
+        sent: Option<&Form>,
+    ) -> Result<EditPage, PageError> {
         let (mut all_dates, has_productions) =
             (AllDates::read(visit, &show, sent).await?, visit.version.has_productions());
         // The other dates of a draft may be on sale.
         let asks_about_name = has_productions && (!show.is_draft() || (all_dates.others > 0 && !all_dates.is_ticked));
         all_dates.is_ticked |= sent.is_none() && visit.version.has_date_changes();
         let (chrome, alert) = (Chrome::new(visit, "sell"), String::new());
-        Ok(EditPage { chrome, show, form_state, alert, all_dates, has_productions, asks_about_name })
+        let bank_account = bank_terms::propose(visit, &mut form_state, false).await;
+        Ok(EditPage { chrome, show, form_state, alert, all_dates, bank_account, has_productions, asks_about_name })
     }
 }
 

@@ -1,6 +1,7 @@
 //! The seller's side: putting tickets on sale, changing them, and what has been sold.
 
 pub mod all_dates;
+mod bank_terms;
 mod category;
 mod change;
 mod chart;

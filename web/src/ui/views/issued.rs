@@ -17,13 +17,13 @@ pub fn method_label(method: IssueMethod) -> &'static str {
 }
 
 pub trait IssuedExt {
-    /// Returns whether it is a hold that staff have not confirmed.
+    /// Returns whether it is a hold or a bank transfer that staff have not confirmed.
     fn is_unconfirmed(&self) -> bool;
     /// Returns how it was paid.
     fn paid_by(&self) -> &'static str;
     /// Returns its buyer for staff: the name, or else the address.
     fn buyer(&self) -> &str;
-    /// Returns what the box office has to repay, in minor units.
+    /// Returns what the box office has to repay, in minor units. That includes transferred money that has bought nothing.
     fn due_minor(&self) -> u64;
     /// Formats what the box office has to repay, if it has to.
     fn due(&self) -> Option<String>;
@@ -31,10 +31,13 @@ pub trait IssuedExt {
 
 impl IssuedExt for Order {
     fn is_unconfirmed(&self) -> bool {
-        self.hold && self.method.is_none()
+        (self.hold || self.bank_transfer.is_some()) && self.method.is_none()
     }
 
     fn paid_by(&self) -> &'static str {
+        if self.bank_transfer.is_some() && matches!(self.method, None | Some(IssueMethod::External)) {
+            return t!("bank-transfer");
+        }
         if self.is_unconfirmed() {
             return "Not confirmed";
         }
@@ -51,7 +54,8 @@ impl IssuedExt for Order {
     fn due_minor(&self) -> u64 {
         let due =
             self.refunds.iter().filter(|it| (it.status, it.channel) == (RefundState::Owed, RefundChannel::BoxOffice));
-        due.map(|refund| refund.amount_minor).sum()
+        let transferred = self.bank_transfer.as_ref().and_then(|it| it.repayment_due?.minor(self.currency));
+        due.map(|refund| refund.amount_minor).chain(transferred).sum()
     }
 
     fn due(&self) -> Option<String> {

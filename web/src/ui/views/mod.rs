@@ -1,5 +1,6 @@
 //! How pages present the API's responses. The types are the API's own, and extension traits add the presentation.
 
+mod bank_transfer;
 mod card;
 mod days;
 mod issued;
@@ -14,6 +15,7 @@ pub mod statement;
 pub mod takings;
 mod ticket;
 
+pub use bank_transfer::BankTransferExt;
 pub use card::Card;
 pub use days::named_days_label;
 pub use holdfast_events::order_number::{order_id, order_number};

@@ -7,7 +7,7 @@ use holdfast_events::wire::refunds::IssueMethod;
 use holdfast_events::wire::types::{CancelReason, OrderStatus, RefundStatus};
 use holdfast_language::t;
 
-use super::{Seat, SeatExt, in_one_line, order_number, seats_label};
+use super::{BankTransferExt, Seat, SeatExt, in_one_line, order_number, seats_label};
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::when;
 use crate::ui::when::MomentExt;
@@ -92,7 +92,7 @@ pub trait OrderExt {
     fn total(&self) -> String;
     /// Returns whether its total is 0, so that it has no payment.
     fn is_free(&self) -> bool;
-    /// Returns the refunded sum, if there is one. The undoing of an import is no refund.
+    /// Returns the refunded sum, if there is one. The undoing of an import or of a confirmation is no refund.
     fn refunded(&self) -> Option<String>;
     /// Returns the buyer's refund request, if it is undecided.
     fn open_request(&self) -> Option<&RefundRequest>;
@@ -123,7 +123,7 @@ pub trait OrderExt {
     fn is_refunded(&self) -> bool;
     /// Returns whether a declined payment ended it.
     fn is_declined(&self) -> bool;
-    /// Returns whether the lock is live and nothing was paid yet.
+    /// Returns whether the lock is live, and its buyer is still at the checkout.
     fn is_payable(&self) -> bool;
     /// Returns whether the lock has expired, even if the ledger has not reclaimed it yet.
     fn is_over(&self) -> bool;
@@ -152,7 +152,8 @@ impl OrderExt for Order {
     }
 
     fn refunded(&self) -> Option<String> {
-        let undone = self.refunds.iter().filter(|refund| refund.undoes_import).map(|refund| refund.amount_minor);
+        let undone = self.refunds.iter().filter(|refund| refund.undoes_import || refund.unpaid && self.is_voided());
+        let undone = undone.map(|refund| refund.amount_minor);
         let minor = self.refunded.as_ref()?.minor(self.currency)?.saturating_sub(undone.sum());
         (minor > 0).then(|| money::of_minor(minor, self.currency.code()))
     }
@@ -255,7 +256,7 @@ impl OrderExt for Order {
     }
 
     fn is_payable(&self) -> bool {
-        self.is_open() && self.expires_in_seconds > 0
+        self.is_open() && self.expires_in_seconds > 0 && self.bank_transfer.is_none()
     }
 
     fn is_over(&self) -> bool {
@@ -279,6 +280,8 @@ impl OrderExt for Order {
     fn state(&self) -> &'static str {
         match self.status {
             _ if self.charged_back => t!("order-refunded-by-the-bank"),
+            _ if self.is_voided() => t!("ended"),
+            _ if self.awaits_transfer() => t!("bank-waiting"),
             _ if self.refunds.iter().any(|refund| refund.unpaid) => t!("not-paid"),
             OrderStatus::Refunded if self.refunds.iter().any(|refund| refund.undoes_import) => t!("ended"),
             OrderStatus::Refunded
@@ -300,6 +303,7 @@ impl OrderExt for Order {
                 Some(CancelReason::Expired) => t!("ran-out"),
                 Some(CancelReason::PaymentFailed) => t!("payment-declined"),
                 Some(CancelReason::Withdrawn) => t!("order-ticket-taken-off-sale"),
+                Some(CancelReason::Operator) if self.bank_transfer.is_some() => t!("order-cancelled"),
                 Some(CancelReason::Operator) => t!("order-released-by-an-operator"),
                 Some(CancelReason::Banned) | None => t!("order-cancelled"),
             },
@@ -308,7 +312,10 @@ impl OrderExt for Order {
 
     fn state_at_desk(&self) -> &'static str {
         match self.reason {
-            Some(CancelReason::Buyer) if self.hold => "Released",
+            _ if self.is_voided() => "Confirmation voided",
+            _ if self.is_overdue() => "Overdue",
+            Some(CancelReason::Operator) if self.bank_transfer.is_some() => "Released",
+            Some(CancelReason::Buyer) if self.hold && self.bank_transfer.is_none() => "Released",
             Some(CancelReason::Buyer) => "Cancelled by the buyer",
             Some(CancelReason::Banned) => "Cancelled by a ban",
             _ => self.state(),

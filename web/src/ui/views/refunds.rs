@@ -7,7 +7,7 @@ use holdfast_ledger::entities::awaits_decision;
 use holdfast_ledger::id::TicketId;
 
 use super::order::{Line, Order};
-use super::{LineExt, OrderExt, RefundRequestExt, SeatExt};
+use super::{BankTransferExt, LineExt, OrderExt, RefundRequestExt, SeatExt};
 use crate::ui::money;
 use crate::ui::when::{Moment, MomentExt};
 
@@ -107,7 +107,7 @@ pub trait OrderRefundsExt {
     /// Returns whether every ticket was refunded or is being refunded, by refunds of single tickets.
     fn is_all_refunding(&self) -> bool;
     fn has_failed_refund(&self) -> bool;
-    /// Returns the refunds without those that undo an import, which buyers do not read as refunds.
+    /// Returns the refunds without those that undo an import or a confirmation, which buyers do not read as refunds.
     fn money_refunds(&self) -> Vec<&Refund>;
     /// Returns the names of the tickets whose import was undone, if there are any.
     fn undone_names(&self) -> Option<String>;
@@ -157,7 +157,7 @@ impl OrderRefundsExt for Order {
     }
 
     fn money_refunds(&self) -> Vec<&Refund> {
-        self.refunds.iter().filter(|refund| !refund.undoes_import).collect()
+        self.refunds.iter().filter(|refund| !(refund.undoes_import || refund.unpaid && self.is_voided())).collect()
     }
 
     fn undone_names(&self) -> Option<String> {
@@ -174,6 +174,7 @@ impl OrderRefundsExt for Order {
             Some(RefundHold::Dispute) => t!("order-waits-until-bank-decided"),
             Some(RefundHold::Balance) => t!("order-delayed-on-side-not"),
             Some(RefundHold::Cover) => t!("order-refund-waits-for-seller"),
+            None if self.bank_transfer.is_some() && !self.is_on_invoice() => t!("bank-refund-outlook"),
             None if self.is_on_invoice() => t!("order-if-paid-invoice-please"),
             None if self.method.is_some() => {
                 t!("order-bought-at-box-office")

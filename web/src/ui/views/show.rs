@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use holdfast_api::model::bank_transfers::{BankObstacleName, BankTermsView};
 use holdfast_api::model::days::DayView;
 use holdfast_api::model::discounts::ShowDiscountView;
 use holdfast_api::model::prices::CurrentPriceView;
@@ -88,6 +89,8 @@ pub struct Category {
     pub has_ended: bool,
     /// If it shares the show's capacity: the tickets that would be free if all locks ended.
     pub unsold: Option<u32>,
+    /// If the show offers bank transfers: how many more of its tickets may await one.
+    pub bank_transfers_left: Option<u32>,
     pub counts: Counts,
     /// The largest party that its free stock seats together.
     pub largest_group: usize,
@@ -153,6 +156,9 @@ pub struct Show {
     pub day_times: Vec<DayView>,
     /// The most standing tickets on each day.
     pub capacity: Option<Count>,
+    pub bank_terms: Option<BankTermsView>,
+    /// Why no buyer can use those terms at the moment. Lists do not have it.
+    pub bank_obstacle: Option<BankObstacleName>,
     pub asks_name: bool,
     /// Lists do not have them.
     pub questions: Vec<QuestionView>,
@@ -215,6 +221,7 @@ impl From<CategoryView<'static>> for Category {
             days: view.days,
             has_ended: view.ended == Some(true),
             unsold: view.unsold,
+            bank_transfers_left: view.bank_transfers_left,
             largest_group: view.largest_group as usize,
             waiting: view.waiting.grouped(),
             by_name_only: view.by_name_only == Some(true),
@@ -242,6 +249,8 @@ impl From<ShowView<'static>> for Show {
             ends_at: view.ends_at,
             day_times: view.day_times,
             capacity: view.capacity.map(|capacity| capacity.grouped()),
+            bank_terms: view.bank_transfer,
+            bank_obstacle: view.bank_obstacle,
             asks_name: view.asks_name,
             questions: view.questions,
             hidden_questions: view.hidden_questions,
@@ -284,6 +293,17 @@ impl From<ShowView<'static>> for Show {
 }
 
 impl Show {
+    /// Returns whether one of its categories has a price above 0.
+    pub fn has_price(&self) -> bool {
+        let costs = |price: &Amount| price.minor_in(&self.currency) > Some(0);
+        self.categories.iter().any(|it| costs(&it.price) || it.prices.iter().any(|named| costs(&named.price)))
+    }
+
+    /// Returns why no buyer can pay by bank transfer at the moment.
+    pub fn transfer_obstacle(&self) -> Option<BankObstacleName> {
+        if self.bank_terms.is_some() { self.bank_obstacle } else { Some(BankObstacleName::NotOffered) }
+    }
+
     /// Returns whether it has, or had, a question apart from the one of `asks_name`.
     pub fn has_own_questions(&self) -> bool {
         self.questions.iter().chain(&self.hidden_questions).any(|question| question.id != BUYER_NAME_ID)

@@ -84,6 +84,11 @@ impl From<TicketView<'static>> for Ticket {
 }
 
 impl Ticket {
+    /// Returns whether the end of its lock needs a date, as while its buyer's bank transfer is awaited.
+    pub fn is_held_for_long(&self) -> bool {
+        self.reserved_for_seconds > Some(12 * 3_600)
+    }
+
     pub fn price(&self) -> String {
         self.price.shown(&self.currency)
     }

@@ -106,6 +106,11 @@ pub async fn pdf(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Respo
         [one] => one.file_name(),
         _ => format!("Receipts-{}.pdf", order_number(&id)),
     };
+    pdf_of_documents(&visit, &name, documents).await
+}
+
+/// Responds with one PDF of these documents.
+pub async fn pdf_of_documents(visit: &Visit, name: &str, documents: Vec<Receipt>) -> Result<Response, PageError> {
     let lines: usize = documents.iter().map(|document| document.lines.len()).sum();
     let workers = if lines <= SMALL_LINES_MAX { &*PRINTING } else { &visit.pages.app.file_workers };
     let print = move || {
@@ -115,5 +120,5 @@ pub async fn pdf(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Respo
         })
     };
     let file = workers.run(visit.buyer()?.id.parse().ok(), print).await.map_err(|error| PageError::from(&error))??;
-    attachment(([(header::CONTENT_TYPE, holdfast_printing::pdf::CONTENT_TYPE)], file).into_response(), &name)
+    attachment(([(header::CONTENT_TYPE, holdfast_printing::pdf::CONTENT_TYPE)], file).into_response(), name)
 }

@@ -13,7 +13,7 @@ use crate::shop::own_order::own_order;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::held::ShowFacts;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, SeatExt};
+use crate::ui::views::{BankTransferExt, IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, SeatExt};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -48,7 +48,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     if covered_minor > 0 && order.total.minor(order.currency) == Some(covered_minor) {
         return super::documents::show(visit, Path(id), http::Uri::default()).await;
     }
-    if !order.is_complete() && !order.is_refunded() {
+    if !order.is_complete() && !order.is_refunded() || order.is_voided() {
         return Err(PageError::no_page());
     }
     let (sellers, shop) = (sellers(&visit, &order).await?, visit.brand.name.clone());

@@ -1,5 +1,6 @@
 //! The buyers' pages.
 
+pub mod bank_transfers;
 mod buying;
 mod change_of_mind;
 mod days;

@@ -8,6 +8,7 @@ use holdfast_testkit::gates::{Gate, tonight};
 use holdfast_testkit::pseudo::{self, english_words, html_text, pdf_text};
 use holdfast_testkit::read_until;
 use holdfast_testkit::shows::{START, Show, segment};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::languages::turn_on;
@@ -110,6 +111,23 @@ async fn seated(organiser: &Client, details: Value) -> (Show, String) {
     (show, page)
 }
 
+async fn tour_bank_transfer(tour: &mut Tour, show: &mut Show) {
+    let permission = format!("/api/operator/users/{}/organiser", show.organiser.user_id().await);
+    Client::operator().await.put(&permission, json!({ "bankTransfers": true })).await.is(200);
+    let account = json!({ "holder": "Театр", "iban": "DE89370400440532013000" });
+    show.organiser.put("/api/organisers/me/bank-account", account).await.is(200);
+    show.send("PATCH", "", json!({ "bankTransfer": { "percentMax": 100 } })).await.is(200);
+    let (buyer, mut client) = Browser::with_client().await;
+    let order = buyer.hold(&format!("/shows/{}", show.id), "best").await;
+    let chosen = format!("{order}?pay=transfer");
+    tour.form(buyer.get(&chosen).await);
+    crate::shop::bank_transfers::verify(World::shared().await, &mut client).await;
+    tour.form(buyer.get(&chosen).await);
+    buyer.submit(&chosen, &format!("{order}/bank-transfer"), &[("payer", "Школа")]).await.is(303);
+    tour.walk(&buyer, &[&order]).await;
+    tour.form(buyer.get(&buyer.submit(&order, &format!("{order}/cancel"), &[]).await.location).await);
+}
+
 #[tokio::test(start_paused = true)]
 async fn every_page_and_pdf_is_in_the_pseudo_language() {
     if pseudo::rerun_in_own_process() {
@@ -163,6 +181,7 @@ async fn every_page_and_pdf_is_in_the_pseudo_language() {
     member.hold(&loose, "buy").await;
     tour.walk(&member, &[&format!("/transfers/accept?token={}", token.split('<').next().unwrap()), &resale]).await;
     tour.walk(&guest, &[&transfer, &resell, &loose]).await;
+    tour_bank_transfer(&mut tour, &mut show).await;
     guest.get("/?lang=en").await.is(303);
     let pdf = pdf_text(&guest.file(&format!("/my/tickets/{first}/tickets.pdf")).await);
     assert!(english_words(&pdf).contains("door"), "the reader finds English: {pdf}");

@@ -18,6 +18,7 @@ use axum::response::Response;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use holdfast_api::for_pages::transcode;
+use holdfast_api::model::bank_transfers::OwnBankAccountView;
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::PICTURE_LARGE_BYTES_MAX;
@@ -27,7 +28,7 @@ use serde_json::{Value, json};
 use self::lines::{BLOCKS, DATES, KINDS};
 use self::preview::Preview;
 use super::details::{self, Details, STARTS};
-use super::{edit_show, show};
+use super::{bank_terms, edit_show, show};
 use crate::client::error::PageError;
 use crate::seller::import::off_thread;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -67,6 +68,7 @@ struct NewPage {
     /// The field with an error, which may be far down the form.
     wrong_field: String,
     key: String,
+    bank_account: OwnBankAccountView,
     /// Whether the cluster has addresses, ends and tax rates.
     has_productions: bool,
     /// Always `false`: a new show has no buyers.
@@ -74,7 +76,8 @@ struct NewPage {
 }
 
 impl NewPage {
-    fn new(visit: &Visit, form_state: FormState, like: Option<Show>) -> NewPage {
+    async fn new(visit: &Visit, mut form_state: FormState, like: Option<Show>) -> NewPage {
+        let bank_account = bank_terms::propose(visit, &mut form_state, like.is_none()).await;
         let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
         let (has_productions, asks_about_name, key) = (visit.version.has_productions(), false, fresh_key());
         NewPage {
@@ -88,6 +91,7 @@ impl NewPage {
             alert,
             wrong_field,
             key,
+            bank_account,
             has_productions,
             asks_about_name,
         }
@@ -127,7 +131,7 @@ pub async fn new(visit: Visit, uri: Uri, headers: HeaderMap) -> Result<Response,
         let (show, details) = edit_show::saved(&visit, id).await?;
         return ok(&NewPage {
             is_copy: true,
-            ..NewPage::new(&visit, details.for_next_event().form_state(false), Some(show))
+            ..NewPage::new(&visit, details.for_next_event().form_state(false), Some(show)).await
         });
     }
     let carried = FormState::carried(&uri);
@@ -138,7 +142,7 @@ pub async fn new(visit: Visit, uri: Uri, headers: HeaderMap) -> Result<Response,
         }
         None => (None, presets::empty_form(&visit, &headers).await),
     };
-    ok(&NewPage::new(&visit, carried.unwrap_or(form_state), like))
+    ok(&NewPage::new(&visit, carried.unwrap_or(form_state), like).await)
 }
 
 /// `POST /sell/shows/new`: adds a line, previews the seats, or creates the drafts.
@@ -153,7 +157,7 @@ pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageE
         "" => (None, Details::default()),
         id => edit_show::saved(&visit, id).await.map(|(show, details)| (Some(show), details))?,
     };
-    let mut shown = NewPage::new(&visit, form.form_state(), like);
+    let mut shown = NewPage::new(&visit, form.form_state(), like).await;
     let drafts = match read(&visit, &form, &upload, &saved, &mut shown).await {
         Ok(Some(drafts)) => drafts,
         Ok(None) => return ok(&shown),
