@@ -14,7 +14,7 @@
 # Each long suite has the newest nats-server, cargo-nextest and the SMTP server, and:
 #   cluster   a server that speaks S3, strace and faketime
 #   payments  an older nats-server, Postfix, fonts, pdftotext, and the libraries of the example in events/examples/
-#   browser   Chromium with its driver, fonts, axe-core, and the libraries of the example in api/examples/
+#   browser   Chromium with its driver, fonts, pdftoppm, axe-core, and the libraries of the example in api/examples/
 #   manuals   the S3 server, promtool, HAProxy, nginx, QEMU, PostgreSQL, etcd, the schemas of Kubernetes, a generator of clients
 #             and schemathesis
 set -eu
@@ -360,7 +360,7 @@ if is_for payments browser; then
     fc-list 2>/dev/null | grep -q NotoColorEmoji || needs fonts
     fc-list 2>/dev/null | grep -q NotoSansCJK || needs cjk-fonts
 fi
-if is_for payments; then
+if is_for payments browser; then
     command -v pdftotext >/dev/null || needs pdf-reader
 fi
 if is_for cluster; then

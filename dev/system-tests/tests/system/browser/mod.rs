@@ -2,6 +2,7 @@
 
 mod access;
 mod alive;
+mod bank_transfers;
 mod buying;
 mod card;
 mod changes;

@@ -16,15 +16,16 @@ use crate::support::{TIMEOUT, TestDir, program, until};
 const ALL_DATES: &str = "input[name=allDates]";
 
 /// An empty shop on `holdfast dev`, which writes its emails into its directory.
-struct DevServer {
-    url: String,
+pub(super) struct DevServer {
+    pub(super) url: String,
     client: Client,
-    data: PathBuf,
-    _process: (Child, Lines<BufReader<ChildStdout>>),
+    pub(super) data: PathBuf,
+    output: Lines<BufReader<ChildStdout>>,
+    _process: Child,
 }
 
 impl DevServer {
-    async fn open(dir: &Path) -> DevServer {
+    pub(super) async fn open(dir: &Path) -> DevServer {
         let (data, mut dev) = (dir.join("node"), Command::new(program()));
         dev.args(["dev", "--http", "127.0.0.1:0", "--data"]).arg(&data).stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = dev.kill_on_drop(true).spawn().expect("the program starts");
@@ -32,14 +33,24 @@ impl DevServer {
         let line = output.next_line().await.expect("output").expect("a line");
         let url = line.strip_prefix("Holdfast is ready: ").expect("the URL").to_string();
         let client = Client::new(std::slice::from_ref(&url), TIMEOUT).expect("a client");
-        DevServer { url, client, data, _process: (child, output) }
+        DevServer { url, client, data, output, _process: child }
     }
 
-    async fn account(&self, email: &str) -> Account {
+    /// Returns the token with which an account becomes the first operator.
+    pub(super) async fn operator_token(&mut self) -> String {
+        loop {
+            let line = self.output.next_line().await.expect("output").expect("a line");
+            if let Some(rest) = line.strip_prefix("first operator: sign in and enter ") {
+                return rest.split(' ').next().expect("a token").into();
+            }
+        }
+    }
+
+    pub(super) async fn account(&self, email: &str) -> Account {
         self.client.account(email, PASSWORD, 0).await.expect("an account")
     }
 
-    async fn ask(&self, request: ApiRequest<'_>, status: u16) -> Value {
+    pub(super) async fn ask(&self, request: ApiRequest<'_>, status: u16) -> Value {
         let reply = self.client.send(request).await.expect("a response");
         assert_eq!(reply.status, status, "{}", reply.body);
         reply.body
