@@ -126,6 +126,7 @@ fn changed(old: &Category, new: Category, now_ms: u64) -> Result<Category, Stop>
         kind,
         stock,
         waiting: old.waiting,
+        awaiting_transfer: old.awaiting_transfer,
         told_of_resale: old.told_of_resale.clone(),
         days_changed_ms: if new.days == old.days { old.days_changed_ms } else { Some(now_ms) },
         ..new
