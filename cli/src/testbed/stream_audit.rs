@@ -163,9 +163,8 @@ impl Scan {
                 self.mails_may.extend(["locked", "turn"].map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::OrderCancelled => {
-                self.mails_may.extend(
-                    ["expired", "unavailable", "credit-note"].map(|template| format!("{template}.{entity}.{version}")),
-                );
+                let templates = ["expired", "unavailable", "credit-note", "bank-ended"];
+                self.mails_may.extend(templates.map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserTicketsRequested => {
                 self.mails_may.insert(format!("tickets-resent.{entity}.{version}"));
@@ -174,7 +173,8 @@ impl Scan {
                 self.mails_may.insert(format!("resale-offered.{entity}.{version}"));
             }
             EventType::UserNotified => {
-                self.mails_may.extend(["payout", "delivery"].map(|name| format!("{name}.{entity}.{version}")));
+                let templates = ["payout", "delivery", "bank-account-changed"];
+                self.mails_may.extend(templates.map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserTicketsMoved => {
                 self.mails_may.insert(format!("tickets-moved.{entity}.{version}"));
@@ -189,7 +189,8 @@ impl Scan {
                 self.mails_may.insert(format!("key-created.{entity}.{version}"));
             }
             EventType::RefundRequested | EventType::RefundUpdated => {
-                let templates = ["refunded", "partly-refunded", "refund-failed", "sale-refunded", "credit-note"];
+                let templates =
+                    ["refunded", "partly-refunded", "refund-failed", "sale-refunded", "credit-note", "bank-voided"];
                 self.mails_may.extend(templates.map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserSalesSummarised => drop(self.mails_may.insert(format!("sales-summary.{entity}.{version}"))),
@@ -212,6 +213,8 @@ impl Scan {
             EventType::OrderUpdated => {
                 let names = ["refund-asked", "refund-refused"].map(|template| format!("{template}.{entity}.{version}"));
                 self.mails_may.extend(names);
+                let kinds = ["requested", "rescheduled", "overdue", "sale-overdue", "money-recorded", "repaid"];
+                self.mails_may.extend(kinds.map(|kind| format!("bank-{kind}.{entity}.{version}")));
             }
             EventType::OrderRefunded => {
                 let names = ["sale-refunded", "partly-refunded", "refunded"]
