@@ -899,6 +899,7 @@ bank-no-invoice = Diese Zahlungsaufforderung ist keine Rechnung und kein Beleg.
 bank-cancel-order = Diese Bestellung stornieren
 bank-cancel-warning = Die Tickets gehen zurück in den Verkauf. Wenn Sie schon überwiesen haben, erstattet der Veranstalter das Geld.
 bank-ended = Die Tickets sind nicht mehr für Sie reserviert.
+bank-if-transferred = Es wurde keine Karte belastet. Wenn Sie für diese Bestellung überwiesen haben, wenden Sie sich bitte mit Ihrer Bestellnummer an den Veranstalter.
 bank-do-not-pay = Bitte bezahlen Sie diese Bestellung nicht. Wenn Sie schon überwiesen haben, erstattet der Veranstalter das Geld.
 bank-do-not-pay-late = Bitte bezahlen Sie diese Bestellung nicht mehr. Wenn Sie schon überwiesen haben, bestätigt der Veranstalter die Bestellung, falls die Tickets noch frei sind, und erstattet sonst das Geld.
 bank-voided = Der Veranstalter hat die Bestätigung dieser Bestellung zurückgenommen. Die Tickets sind daher nicht mehr gültig.

@@ -892,6 +892,7 @@ bank-no-invoice = This payment request is not an invoice or a receipt.
 bank-cancel-order = Cancel this order
 bank-cancel-warning = The tickets go back on sale. If you have sent money already, the organiser returns it.
 bank-ended = The tickets are no longer held for you.
+bank-if-transferred = No card was charged. If you have sent a bank transfer for this order, please contact the organiser with your order number.
 bank-do-not-pay = Do not pay for this order. If you have sent money already, the organiser returns it.
 bank-do-not-pay-late = Do not pay for this order any more. If you have sent money already, the organiser confirms the order if its tickets are still free, and otherwise returns the money.
 bank-voided = The organiser has taken back their confirmation of this order, so its tickets are no longer valid.

@@ -903,6 +903,7 @@ bank-no-invoice = Esta solicitud de pago no es una factura ni un recibo.
 bank-cancel-order = Cancelar este pedido
 bank-cancel-warning = Las entradas vuelven a la venta. Si ya has enviado dinero, el organizador te lo devuelve.
 bank-ended = Ya no te guardamos las entradas.
+bank-if-transferred = No se ha cobrado nada a ninguna tarjeta. Si has hecho una transferencia para este pedido, contacta con el organizador e indica tu número de pedido.
 bank-do-not-pay = No pagues este pedido. Si ya has enviado dinero, el organizador te lo devuelve.
 bank-do-not-pay-late = Ya no pagues este pedido. Si ya has enviado dinero, el organizador confirma el pedido si las entradas siguen libres y, si no, te devuelve el dinero.
 bank-voided = El organizador ha retirado la confirmación de este pedido, así que las entradas ya no son válidas.

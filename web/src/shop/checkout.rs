@@ -34,6 +34,8 @@ pub struct Checkout {
     pub add_ons: Option<String>,
     /// The show's deadline for refund requests has passed.
     pub refunds_ended: bool,
+    /// The show has terms for bank transfers.
+    pub offers_transfers: bool,
 }
 
 impl Checkout {
@@ -71,6 +73,7 @@ impl Checkout {
             code_problem: String::new(),
             add_ons: organised.filter(|show| show.sells_add_ons()).map(|show| format!("{}#add-ons", show.path())),
             is_cancelled: show.as_ref().is_some_and(Show::is_cancelled),
+            offers_transfers: organised.is_some_and(|show| show.bank_terms.is_some()),
             refunds_ended: organised.is_some_and(|show| show.refunds_ended(visit.now_ms())),
         };
         (checkout, refund_rule)

@@ -183,6 +183,12 @@ impl OrderPage {
         has_failed && !self.payment.as_ref().is_some_and(Payment::is_late) && self.may_take_at_once()
     }
 
+    /// Returns whether the buyer of an ended lock may have transferred money, because a restore can lose their request.
+    fn may_have_transferred(&self) -> bool {
+        let order = &self.order;
+        self.checkout.offers_transfers && order.bank_transfer.is_none() && order.is_over() && !order.is_free()
+    }
+
     fn is_cancelling(&self) -> bool {
         self.payment.as_ref().is_some_and(|payment| payment.cancelling)
     }

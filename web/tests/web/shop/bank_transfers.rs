@@ -5,7 +5,7 @@ use std::time::Duration;
 use holdfast_api::Settings;
 use holdfast_events::wire::time::{parse_rfc3339, rfc3339};
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::Roles;
+use holdfast_ledger::entities::{Policy, Roles};
 use holdfast_ledger::event::EventBody;
 use holdfast_ledger::query;
 use holdfast_testkit::client::Client;
@@ -205,6 +205,17 @@ async fn no_page_of_an_ended_transfer_says_that_nothing_was_paid() {
             }
         }
     }
+}
+
+/// A restore can keep a lock, and lose the request for its transfer.
+#[tokio::test(start_paused = true)]
+async fn an_expired_lock_allows_for_a_transfer_that_the_ledger_does_not_know() {
+    let club = Club::open(true, 100).await;
+    let policy = Policy { lock_ttl_ms: 5_000, ..Policy::default() };
+    club.world.as_system(Command::SetPolicy(policy)).await;
+    let (buyer, order) = club.checkout().await;
+    tokio::time::sleep(Duration::from_secs(10)).await;
+    buyer.get(&order).await.is(200).has("If you have sent a bank transfer").has_not("Nothing was charged");
 }
 
 #[tokio::test(start_paused = true)]
