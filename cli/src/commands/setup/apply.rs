@@ -114,7 +114,7 @@ pub async fn all(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
     run.step("Starting nginx", async |run| start_nginx(run, &files)).await?;
     // Only the node can tell this of a ledger that was just restored.
     changes::check_mode(run, shop).await?;
-    run.step(LAST_STEP, async |run| start_services(run, &machines, &files).await).await?;
+    run.step(LAST_STEP, async |run| start_services(run, shop, &machines, &files).await).await?;
     changes::note_applied(shop)
 }
 
@@ -134,7 +134,11 @@ pub fn configure(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
         host::give(key, part.unit())?;
     }
     host::systemctl(&["daemon-reload"])?;
-    let units = [Part::Broker, Part::Node, Part::Payments, Part::Notifications, Part::Nginx].map(Part::unit);
+    let parts = [Part::Broker, Part::Node, Part::Payments, Part::Notifications, Part::Nginx];
+    let units = Vec::from_iter(parts.into_iter().filter(|part| part.runs_in(shop)).map(Part::unit));
+    if !Part::Payments.runs_in(shop) {
+        host::systemctl(&["disable", "--now", Part::Payments.unit()])?;
+    }
     host::systemctl(&[&["enable", "systemd-time-wait-sync"], &units[..]].concat())?;
     host::systemctl(&["enable", "--now", Part::Other.unit()])
 }
@@ -170,11 +174,12 @@ async fn start_node(run: &mut Run, shop: &Shop, machines: &Machines, files: &[Fi
 
 /// Fills the ledger's public URL and publishable key, unless it has them.
 async fn seed(shop: &Shop, machines: &Machines) -> Result<(), Failure> {
-    let seeds = Seeds { public_url: shop.public_url(), publishable_key: shop.stripe.publishable_key.clone() };
+    let publishable_key = shop.stripe.as_ref().map(|keys| keys.publishable_key.clone()).unwrap_or_default();
+    let seeds = Seeds { public_url: shop.public_url(), publishable_key };
     let operators = members::operators([machines.me])?;
     let stored: Seeds = host::until(SEED_WAIT_S, async || operators.request("/cluster/seeds", &seeds).await).await?;
     for (stored, own) in [(stored.public_url, seeds.public_url), (stored.publishable_key, seeds.publishable_key)] {
-        if stored != own {
+        if stored != own && !own.is_empty() {
             say!("  WARNING: buyers get \"{stored}\", and not \"{own}\". Change it at /operator/settings too.");
         }
     }
@@ -215,7 +220,8 @@ pub fn trust_keys(state: &mut State) -> Result<(), Failure> {
     Ok(())
 }
 
-async fn start_services(run: &mut Run, machines: &Machines, files: &[File]) -> Result<(), Failure> {
+/// Registers the key of each service, and starts those that the shop runs.
+async fn start_services(run: &mut Run, shop: &Shop, machines: &Machines, files: &[File]) -> Result<(), Failure> {
     for (service, part, path, _) in SERVICES {
         let name = service_name(service);
         if !host::exists(path) || key_id(service, path)?.as_ref() != run.state.registered.get(name) {
@@ -228,13 +234,15 @@ async fn start_services(run: &mut Run, machines: &Machines, files: &[File]) -> R
             }
         }
         host::give(path, part.unit())?;
-        refresh(run, files, part)?;
+        if part.runs_in(shop) {
+            refresh(run, files, part)?;
+        }
     }
     if members::is_waiting(machines.me).await {
         return Ok(());
     }
     let http = tls::client(None, TIMEOUT)?.http;
-    for (_, part, _, port) in SERVICES {
+    for (_, part, _, port) in SERVICES.into_iter().filter(|service| service.1.runs_in(shop)) {
         let url = format!("http://{}:{port}/readyz", machines.me);
         let is_ready = async || {
             let report = async { http.get(&url).send().await?.text().await }.await;

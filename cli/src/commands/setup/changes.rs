@@ -66,9 +66,9 @@ fn by_name(shop: &Shop) -> BTreeMap<String, Value> {
     all
 }
 
-/// Rejects test keys for a live ledger, with which nobody could pay. If the node cannot tell, its last key does.
+/// Rejects a file without live keys for a live ledger. If the node cannot tell, its last key does.
 pub async fn check_mode(run: &Run, shop: &Shop) -> Result<(), Failure> {
-    if shop.stripe()?.is_live() || host::cluster_in(paths::DATA).is_none() {
+    if shop.is_live()? || host::cluster_in(paths::DATA).is_none() {
         return Ok(());
     }
     let me = run.state.machines.clone().unwrap_or_else(|| Machines::lone(String::new())).me;
@@ -77,13 +77,20 @@ pub async fn check_mode(run: &Run, shop: &Shop) -> Result<(), Failure> {
         key.is_some_and(|key| key.contains("_live_"))
     };
     match members::get::<bool>(me, "/cluster/live").await.unwrap_or_else(|_| had_live_key()) {
-        true => Err(test_keys()),
+        true => Err(no_live_keys(shop)),
         false => Ok(()),
     }
 }
 
-pub fn test_keys() -> Failure {
-    refused("the file has Stripe's test keys, with which nobody could pay in this live shop. Use the shop's own file")
+pub fn no_live_keys(shop: &Shop) -> Failure {
+    refused(match shop.stripe {
+        Some(_) => {
+            "the file has Stripe's test keys, with which nobody could pay in this live shop. Use the shop's own file"
+        }
+        None => {
+            "this live shop needs [stripe] for its refunds. To take no more cards, keep it beside `payments = 'none'`"
+        }
+    })
 }
 
 /// Writes `shop.toml`. It keeps copies of the settings with which the machine runs, and of edits that were not applied.

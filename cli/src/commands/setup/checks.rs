@@ -21,7 +21,7 @@ const STORE: &str = "the store for backups";
 /// Returns a digest of the settings for each of the three.
 fn digests(shop: &Shop) -> [(&'static str, String); 3] {
     [
-        (STRIPE, shop.stripe.secret_key.clone()),
+        (STRIPE, shop.stripe.as_ref().map(|keys| keys.secret_key.clone()).unwrap_or_default()),
         (MAIL, format!("{} {}", shop.smtp_url(), shop.mail.from)),
         (STORE, format!("{} {:?}", shop.backups.store, shop.bucket_variables())),
     ]
@@ -37,7 +37,7 @@ pub fn trust(state: &mut State, shop: &Shop) {
 /// permission at Stripe are only reported.
 pub async fn changed(run: &mut Run, shop: &Shop, is_urgent: bool) -> Result<(), Failure> {
     for (name, digest) in digests(shop) {
-        if run.state.checked.get(name) == Some(&digest) {
+        if run.state.checked.get(name) == Some(&digest) || name == STRIPE && shop.stripe.is_none() {
             continue;
         }
         say!("Checking {name}");
@@ -59,7 +59,7 @@ async fn stripe(shop: &Shop, is_urgent: bool) -> Result<(), Failure> {
     let unreachable = |why: &dyn std::fmt::Display| {
         Failure::unreachable(format!("Stripe cannot be asked: {why}. Allow connections to port 443, or try later"))
     };
-    let stripe = shop.stripe()?;
+    let Some(stripe) = shop.stripe()? else { return Ok(()) };
     let missing = async {
         stripe.check().await?;
         stripe.missing_permissions().await

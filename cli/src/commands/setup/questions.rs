@@ -15,15 +15,16 @@ const CORRECTIONS_MAX: usize = 2;
 /// A question, whether its answer is a secret, and where the answer belongs.
 type Question = (&'static str, bool, fn(&mut Shop, &str));
 
+/// The questions that a shop without Stripe skips.
+const SECRET_KEY: &str = "Stripe's secret key";
+const SIGNING_SECRET: &str = "The webhook's signing secret";
+
 const QUESTIONS: [Question; 14] = [
     ("The shop's domain, such as tickets.example.org", false, |shop, it| shop.domain = it.trim().into()),
     ("Your email address for Let's Encrypt, whose terms you accept", false, |shop, it| shop.email = it.trim().into()),
-    ("Stripe's publishable key", false, |shop, it| {
-        shop.stripe.publishable_key = it.trim().into();
-        shop.stripe.secret_key = if it.contains("_test_") { "sk_test_1" } else { "sk_live_1" }.into();
-    }),
-    ("Stripe's secret key", true, |shop, it| shop.stripe.secret_key = it.trim().into()),
-    ("The webhook's signing secret", true, |shop, it| shop.stripe.signing_secret = it.trim().into()),
+    ("Stripe's publishable key, or none to sell only by bank transfer", false, set_publishable_key),
+    (SECRET_KEY, true, |shop, it| shop.stripe.iter_mut().for_each(|keys| keys.secret_key = it.trim().into())),
+    (SIGNING_SECRET, true, |shop, it| shop.stripe.iter_mut().for_each(|keys| keys.signing_secret = it.trim().into())),
     ("The mail server, such as mail.example.org", false, |shop, it| shop.mail.server = it.trim().into()),
     ("Its user", false, |shop, it| {
         shop.mail.user = it.trim().into();
@@ -38,6 +39,21 @@ const QUESTIONS: [Question; 14] = [
     ("Its secret access key", true, |shop, it| set_bucket(shop, "secret-access-key", it)),
 ];
 
+fn set_publishable_key(shop: &mut Shop, answer: &str) {
+    let key = Some(answer.trim()).filter(|key| !key.eq_ignore_ascii_case("none"));
+    shop.stripe = key.map(placeholder_keys);
+    shop.node = Table::from_iter(key.is_none().then(|| ("payments".into(), "none".into())));
+}
+
+fn placeholder_keys(publishable_key: &str) -> StripeKeys {
+    let secret_key = if publishable_key.contains("_test_") { "sk_test_1" } else { "sk_live_1" };
+    StripeKeys {
+        publishable_key: publishable_key.into(),
+        secret_key: secret_key.into(),
+        signing_secret: "whsec_1".into(),
+    }
+}
+
 fn set_bucket(shop: &mut Shop, name: &str, answer: &str) {
     shop.backups.bucket.insert(name.into(), answer.trim().into());
 }
@@ -48,11 +64,7 @@ fn placeholders() -> Shop {
     Shop {
         domain: "example.org".into(),
         email: "help@example.org".into(),
-        stripe: StripeKeys {
-            publishable_key: "pk_live_1".into(),
-            secret_key: "sk_live_1".into(),
-            signing_secret: "whsec_1".into(),
-        },
+        stripe: Some(placeholder_keys("pk_live_1")),
         mail: Mail {
             server: "smtps://example.org".into(),
             user: String::new(),
@@ -81,6 +93,9 @@ fn answers(corrections: usize, mut ask: impl FnMut(&str, bool) -> Option<String>
     let ended = || Failure::usage("the input has ended: answer in a terminal, or name a file with --from");
     let mut shop = placeholders();
     for (question, is_secret, set) in QUESTIONS {
+        if shop.stripe.is_none() && [SECRET_KEY, SIGNING_SECRET].contains(&question) {
+            continue;
+        }
         let was_valid = ShopFile::of(&shop).is_ok();
         let question = format!("{question}{}:", if is_secret { " (not shown)" } else { "" });
         for attempt in 0..=corrections {
@@ -97,6 +112,8 @@ fn answers(corrections: usize, mut ask: impl FnMut(&str, bool) -> Option<String>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::commands::setup::machines::Machines;
+    use crate::commands::setup::render::{self, Part};
     use crate::commands::setup::shop_file::example;
 
     #[test]
@@ -109,5 +126,23 @@ mod tests {
         let mut typed = typed.into_iter().map(String::from);
         let shop = answers(CORRECTIONS_MAX, |_, _| typed.next()).unwrap();
         assert!(shop == ShopFile::parse(example.clone()).unwrap().shop, "{}", shop.to_toml());
+    }
+
+    #[test]
+    fn a_shop_without_a_provider_runs_no_payments_service() {
+        let example = example();
+        let mut typed: Vec<&str> = example.lines().filter_map(|line| line.split('\'').nth(1)).collect();
+        typed.splice(2..5, ["None"]);
+        let mut typed = typed.into_iter().map(String::from);
+        let text = answers(0, |_, _| typed.next()).unwrap().to_toml();
+        let shop = ShopFile::parse(text.clone()).unwrap().shop;
+        let files = render::files(&shop, &Machines::lone(String::new()), true).unwrap();
+        let text_of = |path| &files.iter().find(|file| file.path == path).unwrap().text;
+        assert!(text_of(paths::NODE_CONFIG).contains("payments = \"none\""));
+        assert!(files.iter().all(|file| file.part != Part::Payments));
+        assert!(!text_of(paths::PROMETHEUS_CONFIG).contains(":6000"));
+
+        let failure = ShopFile::parse(text.replace("payments = \"none\"", "")).err().unwrap();
+        assert!(failure.to_string().contains("stripe: it is missing"), "{failure}");
     }
 }

@@ -58,6 +58,11 @@ impl Part {
             Part::Other => "holdfast-renew.timer",
         }
     }
+
+    /// Returns whether a shop runs this part. One without a provider has no payments service.
+    pub fn runs_in(self, shop: &Shop) -> bool {
+        self != Part::Payments || shop.stripe.is_some()
+    }
 }
 
 /// Who may read a file besides root.
@@ -95,24 +100,27 @@ pub fn files(shop: &Shop, machines: &Machines, is_open: bool) -> Result<Vec<File
         paths::PROGRAM
     );
     let timer = "[Timer]\nOnCalendar=hourly\nRandomizedDelaySec=30min\n[Install]\nWantedBy=timers.target\n";
-    Ok(vec![
+    let mut files = vec![
         file(paths::BROKER_CONFIG, broker(shop, machines), Readers::Group("nats"), Part::Broker),
         drop_in(Part::Broker, broker_unit),
         file(paths::NODE_CONFIG, node(shop, machines)?, Readers::Group("holdfast"), Part::Node),
         secrets(paths::NODE_VARIABLES, node_variables(shop), Part::Node),
         drop_in(Part::Node, node_unit(shop)),
-        secrets(paths::PAYMENTS_VARIABLES, payments(shop, machines)?, Part::Payments),
-        drop_in(Part::Payments, service_unit(Part::Payments, paths::PAYMENTS_VARIABLES)),
         secrets(paths::NOTIFICATIONS_VARIABLES, notifications(shop, machines)?, Part::Notifications),
         drop_in(Part::Notifications, service_unit(Part::Notifications, paths::NOTIFICATIONS_VARIABLES)),
         file(paths::NGINX_CONFIG, nginx::config(shop, machines, is_open), Readers::All, Part::NginxConfig),
         drop_in(Part::Nginx, format!("{RESTART}{}", nginx::commands())),
         secrets(paths::OPERATOR_VARIABLES, operator(shop, machines), Part::Other),
-        file(paths::PROMETHEUS_CONFIG, prometheus(machines), Readers::All, Part::Other),
+        file(paths::PROMETHEUS_CONFIG, prometheus(shop, machines), Readers::All, Part::Other),
         unit("systemd-time-wait-sync.service.d/holdfast-setup.conf", clock.into(), Part::Other),
         unit("holdfast-renew.service", renew, Part::Other),
         unit("holdfast-renew.timer", timer.into(), Part::Other),
-    ])
+    ];
+    if let Some(variables) = payments(shop, machines)? {
+        files.push(secrets(paths::PAYMENTS_VARIABLES, variables, Part::Payments));
+        files.push(drop_in(Part::Payments, service_unit(Part::Payments, paths::PAYMENTS_VARIABLES)));
+    }
+    Ok(files)
 }
 
 fn broker_urls(shop: &Shop, machines: &Machines, port: u16) -> Vec<String> {
@@ -203,16 +211,18 @@ fn service_unit(part: Part, variables: &str) -> String {
     format!("[Service]\nUser={0}\nGroup={0}\nEnvironmentFile=\nEnvironmentFile={variables}\n", part.unit())
 }
 
-pub fn payments(shop: &Shop, machines: &Machines) -> Result<Variables, Failure> {
+/// Returns `None` for a shop without a provider.
+pub fn payments(shop: &Shop, machines: &Machines) -> Result<Option<Variables>, Failure> {
+    let Some(keys) = &shop.stripe else { return Ok(None) };
     let own = [
         ("SERVICE_KEY", paths::PAYMENTS_KEY.into()),
         ("LISTEN", format!("{}:{}", machines.me, machines::PAYMENTS)),
         ("PROVIDER", "stripe".into()),
-        ("STRIPE_PUBLISHABLE_KEY", shop.stripe.publishable_key.clone()),
-        ("STRIPE_KEY", shop.stripe.secret_key.clone()),
-        ("WEBHOOK_SECRET", shop.stripe.signing_secret.clone()),
+        ("STRIPE_PUBLISHABLE_KEY", keys.publishable_key.clone()),
+        ("STRIPE_KEY", keys.secret_key.clone()),
+        ("WEBHOOK_SECRET", keys.signing_secret.clone()),
     ];
-    service::<payments::PaymentsArgs>("payments", &shop.payments, shop, machines, &own)
+    service::<payments::PaymentsArgs>("payments", &shop.payments, shop, machines, &own).map(Some)
 }
 
 fn notifications(shop: &Shop, machines: &Machines) -> Result<Variables, Failure> {
@@ -275,17 +285,18 @@ pub fn operator(shop: &Shop, machines: &Machines) -> Variables {
 }
 
 /// Returns a configuration with the names of the jobs that the shipped alerts use.
-fn prometheus(machines: &Machines) -> String {
+fn prometheus(shop: &Shop, machines: &Machines) -> String {
     let job = |name: &str, ports: &[u16]| {
         let of_machine = |address| ports.iter().map(move |port| format!("{address}:{port}"));
         let targets: Vec<String> = machines.addresses().flat_map(of_machine).collect();
         format!("  - job_name: {name}\n    static_configs:\n      - targets: {targets:?}\n")
     };
+    let services = Vec::from_iter(shop.stripe.iter().map(|_| machines::PAYMENTS).chain([machines::NOTIFICATIONS]));
     format!(
         "global:\n  scrape_interval: 15s\n  evaluation_interval: 15s\n\
          rule_files: [/usr/share/doc/holdfast/deploy/prometheus/rules.yaml]\nscrape_configs:\n{}{}",
         job("holdfast", &[machines::METRICS]),
-        job("holdfast-services", &[machines::PAYMENTS, machines::NOTIFICATIONS])
+        job("holdfast-services", &services)
     )
 }
 

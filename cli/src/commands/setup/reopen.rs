@@ -7,16 +7,19 @@ use super::machines::Machines;
 use super::render::Part;
 use super::shop_file::{Shop, ShopFile};
 use super::state::{Run, Task};
+use super::variables::Variables;
 use super::{apply, certificates, changes, checks, files, found, paths, render};
 use crate::data_dir::offline;
 use crate::failure::{Exit, Failure};
 
-/// Starts all parts with the ledger in the data directory, and compares it with Stripe. Port 443 stays closed.
+/// Starts all parts with the ledger in the data directory, and compares it with Stripe if the shop has that. Port 443
+/// stays closed.
 pub async fn start(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
     certificates::make_authority()?;
     let started = async {
         apply::all(run, shop).await?;
-        run.once("Comparing the ledger with Stripe", async |run| reconcile(run, shop)).await
+        let Some(variables) = render::payments(shop, &run.machines()?)? else { return Ok(()) };
+        run.once("Comparing the ledger with Stripe", async |run| reconcile(run, &variables)).await
     };
     started.await.or_else(stop_if_refused)
 }
@@ -30,8 +33,8 @@ pub fn stop_if_refused(failure: Failure) -> Result<(), Failure> {
     Err(failure)
 }
 
-fn reconcile(run: &Run, shop: &Shop) -> Result<(), Failure> {
-    let mut command = host::holdfast(&["payments", "reconcile"], &render::payments(shop, &run.machines()?)?);
+fn reconcile(run: &Run, variables: &Variables) -> Result<(), Failure> {
+    let mut command = host::holdfast(&["payments", "reconcile"], variables);
     match command.status().map_err(host::failed(paths::PROGRAM))?.code() {
         Some(0) => Ok(()),
         Some(code) if code == Exit::Failed as i32 => {

@@ -26,7 +26,9 @@ pub struct Shop {
     pub domain: String,
     /// The address that Let's Encrypt gets.
     pub email: String,
-    pub stripe: StripeKeys,
+    /// `None` in a shop without a payment provider, whose node has `payments = 'none'`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stripe: Option<StripeKeys>,
     pub mail: Mail,
     pub backups: Backups,
     /// Empty until `setup` has made a password.
@@ -178,9 +180,36 @@ impl Shop {
         Ok((smtp, self.mail.from.parse().map_err(|error| wrong("mail.from", error))?))
     }
 
-    pub fn stripe(&self) -> Result<Stripe, Failure> {
+    pub fn stripe(&self) -> Result<Option<Stripe>, Failure> {
         let url = self.payments.get("stripe-url").and_then(Value::as_str).unwrap_or(STRIPE_URL);
-        Stripe::new(url, &self.stripe.secret_key).map_err(|error| wrong("stripe.secret-key", error))
+        let stripe = self.stripe.as_ref().map(|keys| Stripe::new(url, &keys.secret_key));
+        stripe.transpose().map_err(|error| wrong("stripe.secret-key", error))
+    }
+
+    /// Returns whether it has keys with which Stripe moves real money.
+    pub fn is_live(&self) -> Result<bool, Failure> {
+        Ok(self.stripe()?.is_some_and(|stripe| stripe.is_live()))
+    }
+
+    fn check_stripe(&self) -> Result<(), Failure> {
+        let Some(keys) = &self.stripe else {
+            let is_intended = self.node.get("payments").and_then(Value::as_str) == Some("none");
+            let rule = "it is missing. A shop without cards has `payments = 'none'` under [node] instead";
+            return if is_intended { Ok(()) } else { Err(wrong("stripe", rule)) };
+        };
+        if !["sk_", "rk_"].iter().any(|prefix| keys.secret_key.starts_with(prefix)) {
+            return Err(wrong("stripe.secret-key", "not a secret key: one begins with sk_ or rk_"));
+        }
+        let key = &keys.publishable_key;
+        let matches = self.stripe()?.map(|stripe| stripe.check_publishable(key));
+        matches.transpose().map_err(|error| wrong("stripe.publishable-key", error))?;
+        if !ShopSetting::PublishableKey.accepts(key) {
+            return Err(wrong("stripe.publishable-key", "it has a character that no key has"));
+        }
+        if !keys.signing_secret.starts_with("whsec_") || keys.signing_secret.contains(' ') {
+            return Err(wrong("stripe.signing-secret", "not a webhook's signing secret: one begins with whsec_"));
+        }
+        Ok(())
     }
 
     pub fn bucket_variables(&self) -> Variables {
@@ -195,17 +224,7 @@ impl Shop {
             return Err(wrong("domain", "not a name such as tickets.example.org; write other letters as xn--"));
         }
         holdfast_intake::email::read(&self.email).map_err(|error| wrong("email", error))?;
-        if !["sk_", "rk_"].iter().any(|prefix| self.stripe.secret_key.starts_with(prefix)) {
-            return Err(wrong("stripe.secret-key", "not a secret key: one begins with sk_ or rk_"));
-        }
-        let key = &self.stripe.publishable_key;
-        self.stripe()?.check_publishable(key).map_err(|error| wrong("stripe.publishable-key", error))?;
-        if !ShopSetting::PublishableKey.accepts(key) {
-            return Err(wrong("stripe.publishable-key", "it has a character that no key has"));
-        }
-        if !self.stripe.signing_secret.starts_with("whsec_") || self.stripe.signing_secret.contains(' ') {
-            return Err(wrong("stripe.signing-secret", "not a webhook's signing secret: one begins with whsec_"));
-        }
+        self.check_stripe()?;
         if self.mail.user.is_empty() != self.mail.password.is_empty() {
             return Err(wrong("mail", "user and password are both needed, or none of them"));
         }

@@ -135,11 +135,11 @@ impl Old {
         Ok(Shop {
             domain,
             email: from.rsplit('<').next().unwrap_or_default().trim_end_matches('>').into(),
-            stripe: StripeKeys {
+            stripe: Some(StripeKeys {
                 publishable_key: take(&mut payments, "stripe-publishable-key")?,
                 secret_key: take_secret(&mut payments, "stripe-key")?,
                 signing_secret: take_secret(&mut payments, "webhook-secret")?,
-            },
+            }),
             mail: Mail {
                 server: take(&mut notifications, "smtp")?,
                 user: String::new(),
@@ -197,8 +197,8 @@ async fn begin(run: &mut Run, given: Option<ShopFile>, authority: Option<&Path>)
     }
     let own = ShopFile::of(&old.into_shop()?).map_err(by_hand)?;
     let file = given.unwrap_or_else(|| own.clone()).with_password(None)?;
-    if own.shop.stripe()?.is_live() && !file.shop.stripe()?.is_live() {
-        return Err(changes::test_keys());
+    if own.shop.is_live()? && !file.shop.is_live()? {
+        return Err(changes::no_live_keys(&file.shop));
     }
     for other in machines.others() {
         let theirs = members::get::<Json>(other, "/cluster/digest").await.unwrap_or_default();

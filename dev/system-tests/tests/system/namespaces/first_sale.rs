@@ -33,3 +33,13 @@ async fn the_organisers_page_leads_to_a_paid_ticket() {
     servers.on(SECOND, another);
     servers.on(FIRST, "is_removed_and_purged");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_shop_without_a_provider_sells_by_bank_transfer_and_takes_cards_later() {
+    let test = "namespaces::first_sale::a_shop_without_a_provider_sells_by_bank_transfer_and_takes_cards_later";
+    let Some((servers, Guides { install, open, .. })) = Servers::start(test).await else { return };
+    servers.on(FIRST, &format!("{install}ANSWERS=$(sed '3s/.*/none/; 4,5d' /desk/answers) {open}put_a_show_on_sale"));
+    servers.on(FIRST, "sell_by_bank_transfer; holdfast doctor; fails_with '' systemctl is-active holdfast-payments");
+    servers.on(FIRST, "adds_stripe; pay_by_card A-000002");
+    assert_eq!(servers.hosting.provider.charges().await.len(), 1);
+}

@@ -103,13 +103,14 @@ checklist_has() {
     request owner GET /operator/go-live | grep "$1"
 }
 
+# has_email_with_receipt ADDRESS NUMBER
 has_email_with_receipt() {
-    grep -l "$1" /desk/mails/*.eml | xargs -r grep -l tickets.pdf | xargs -r grep -l A-000001 | grep .
+    grep -l "$1" /desk/mails/*.eml | xargs -r grep -l tickets.pdf | xargs -r grep -l "$2" | grep .
 }
 
-# Takes the page's steps in the browser through the API, up to a paid ticket with its receipt.
-sell_a_ticket() {
-    local owner show order
+# Takes the page's steps in the browser through the API, up to a published show.
+put_a_show_on_sale() {
+    local owner show
     owner=$(request owner POST /users/signup '{"email":"owner@example.org","password":"correct horse"}' | member id)
     request owner POST /users/claim-operator "{\"token\":\"$(holdfast cluster claim-token --json | member token)\"}"
     request owner PUT /operator/show-policy '{"sellers":"approved","approvalRequired":false,"showsPerOrganiserMax":2000}'
@@ -123,14 +124,44 @@ sell_a_ticket() {
     request owner POST "/shows/$show/categories" '{"name":"Entry","price":"12.00","capacity":1000,"taxRate":"20"}'
     request owner POST "/shows/$show/publish" '{}'
     echo "$show" >/desk/show
+}
 
+# pay_by_card RECEIPT
+pay_by_card() {
+    local order
     request buyer POST /users/guest '{}'
-    order=$(request buyer POST "/shows/$show/orders" '{"quantity":1}' | member id)
+    order=$(request buyer POST "/shows/$(cat /desk/show)/orders" '{"quantity":1}' | member id)
     request buyer POST /payments "{\"orderId\":\"$order\",\"token\":\"pm_card_visa\",\"email\":\"buyer@example.net\"}"
-    eventually has_email_with_receipt buyer@example.net
+    eventually has_email_with_receipt buyer@example.net "$1"
     [ "$(request buyer GET "/orders/$order" | member status)" = complete ]
-    request buyer GET "/orders/$order/receipts" | grep '"label":"A-000001".*Example Theatre Ltd'
+    request buyer GET "/orders/$order/receipts" | grep "\"label\":\"$1\".*Example Theatre Ltd"
+}
 
+sell_by_bank_transfer() {
+    local show order reference
+    show=$(cat /desk/show)
+    request owner PUT "/operator/users/$(request owner GET /organisers/me | member id)/organiser" '{"bankTransfers":true}'
+    request owner PUT /organisers/me/bank-account '{"holder":"Example Theatre Ltd","iban":"GB29 NWBK 6016 1331 9268 19"}'
+    order=$(request owner POST "/shows/$show/issue" '{"quantity":2,"hold":true}' | member id)
+    reference=$(request owner POST "/orders/$order/bank-transfer" '{"email":"school@example.net"}' | grep -o 'RF[0-9A-Z]*')
+    eventually grep -r 'GB29 NWBK' /desk/mails
+    request owner GET "/organisers/me/bank-transfers?q=$reference" | grep "$order"
+    request owner POST "/shows/$show/issue" "{\"orderId\":\"$order\",\"method\":\"external\",\"total\":24}"
+    eventually has_email_with_receipt school@example.net A-000001
+}
+
+adds_stripe() {
+    sed -i '/^payments = /d' /etc/holdfast/shop.toml
+    sed -n '/^\[stripe/,/^signing-secret/p' /desk/shop.toml >>/etc/holdfast/shop.toml
+    holdfast setup
+}
+
+# Goes on to a paid ticket with its receipt, and to the checklist.
+sell_a_ticket() {
+    local show
+    put_a_show_on_sale
+    pay_by_card A-000001
+    show=$(cat /desk/show)
     for fact in '"sellers":"approved"' '"provider":"stripe_live"' '"status":"accepted"' '"missingLinks":\[\]' '"recent":true'; do
         eventually checklist_has "$fact"
     done
