@@ -3,7 +3,7 @@
 //! In each round every system has one turn, and each round begins with another one. So a slow minute of the machine
 //! hits all of them, and ratios within a round are fair. A turn waits until the machine is idle, because systems defer
 //! work. The other systems stay idle meanwhile. Before the rounds, each system tries several numbers of clients, and
-//! keeps its best.
+//! keeps its best. A system with a curve has a turn for each number in every round, and its best is chosen afterwards.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -20,7 +20,7 @@ use crate::Outcome;
 use crate::load::{Measured, Turn};
 use crate::machine::{WorkDir, processors, whole_path};
 use crate::report::{Results, Round, Series, median, table};
-use crate::systems::{Lane, PAIR, Systems};
+use crate::systems::{ALL, Lane, PAIR, Systems};
 use crate::work::{Work, hall_pairs};
 
 /// Pieces for each second of a system's first turn, which is not counted. It shows how many tickets the next one needs.
@@ -52,7 +52,7 @@ pub struct CompareArgs {
     #[arg(long, default_value_t = 3_000, value_name = "MS", value_parser = value_parser!(u32).range(100..=60_000))]
     turn_ms: u32,
     /// Numbers of clients that each system tries
-    #[arg(long, default_value = "16,64,256", value_name = "N", value_delimiter = ',', value_parser = value_parser!(u16).range(1..=256))]
+    #[arg(long, default_value = "1,16,64,256", value_name = "N", value_delimiter = ',', value_parser = value_parser!(u16).range(1..=256))]
     clients: Vec<u16>,
     /// Measure only this work, such as standing,adjacent. Locks are measured at both rates
     #[arg(long, value_name = "WORK", value_delimiter = ',', conflicts_with = "write")]
@@ -60,6 +60,12 @@ pub struct CompareArgs {
     /// Measure only three nodes of Holdfast and the replicated PostgreSQL without HTTP
     #[arg(long, conflicts_with = "write")]
     pair: bool,
+    /// Measure only three nodes of Holdfast. This needs neither PostgreSQL nor etcd
+    #[arg(long, conflicts_with_all = ["write", "pair"])]
+    alone: bool,
+    /// Also measure three nodes of these other builds, separated by commas
+    #[arg(long, value_name = "FILE", value_delimiter = ',')]
+    beside: Vec<PathBuf>,
     /// Directory for the data, on a disk; it is removed afterwards
     #[arg(long, default_value = "/var/tmp", value_name = "DIR")]
     dir: PathBuf,
@@ -71,8 +77,23 @@ pub struct CompareArgs {
     json: Option<PathBuf>,
 }
 
+impl CompareArgs {
+    /// Returns the systems that are measured.
+    fn lanes(&self) -> Vec<Lane> {
+        let lanes: &[Lane] = match (self.alone, self.pair) {
+            (true, _) => &[Lane::Holdfast(3)],
+            (_, true) => &PAIR,
+            _ => &ALL,
+        };
+        lanes.iter().copied().chain((1..=self.beside.len()).map(Lane::OtherBuild)).collect()
+    }
+}
+
 pub async fn run(mut args: CompareArgs) -> Outcome<()> {
     args.holdfast = whole_path("--holdfast", &args.holdfast)?;
+    for build in &mut args.beside {
+        *build = whole_path("--beside", build)?;
+    }
     // The rate of one is derived from that of the other.
     if args.only.iter().any(|work| matches!(work, Work::Lock | Work::HalfRate)) {
         args.only.extend([Work::Lock, Work::HalfRate]);
@@ -89,14 +110,13 @@ pub async fn run(mut args: CompareArgs) -> Outcome<()> {
 }
 
 async fn compare(args: &CompareArgs, dir: &Path) -> Outcome<Results> {
-    let systems = Systems::start(&args.holdfast, dir).await?;
+    let systems = Systems::start(&args.lanes(), &args.holdfast, &args.beside, dir).await?;
     let mut comparison = Comparison {
         args,
         dir,
         systems,
         at_rest: 0.0,
         rates: BTreeMap::new(),
-        clients: BTreeMap::new(),
         rounds: BTreeMap::new(),
         fdatasyncs_us: Vec::new(),
     };
@@ -119,68 +139,74 @@ struct Comparison<'a> {
     systems: Systems,
     /// The share of one CPU that all systems together use without requests.
     at_rest: f64,
-    /// The most pieces a second of any turn so far.
-    rates: BTreeMap<(Work, Lane), f64>,
-    /// The best number of clients.
-    clients: BTreeMap<(Work, Lane), usize>,
-    rounds: BTreeMap<(Work, Lane), Vec<Round>>,
+    /// The most pieces a second of any turn so far, by the number of clients.
+    rates: BTreeMap<(Work, Lane), BTreeMap<usize, f64>>,
+    /// The turns that count, by the number of clients.
+    rounds: BTreeMap<(Work, Lane), BTreeMap<usize, Vec<Round>>>,
     fdatasyncs_us: Vec<f64>,
 }
 
 impl Comparison<'_> {
     /// Measures all systems with one kind of work.
     async fn measure(&mut self, work: Work) -> Outcome<()> {
-        let mut lanes = if self.args.pair { PAIR.to_vec() } else { self.systems.lanes() };
+        let mut lanes = self.args.lanes();
         lanes.retain(|lane| lane.does(work));
         // At half of the rate, one request in a thousand has to be told apart.
         let is_long = matches!(work, Work::Lock | Work::HalfRate);
         let duration = Duration::from_millis(self.args.turn_ms.into()) / if is_long { 1 } else { 2 };
         eprintln!("{}: the number of clients …", work.title());
-        for lane in &lanes {
-            let clients = self.best_clients(*lane, work, duration).await?;
-            self.clients.insert((work, *lane), clients);
+        // The turns with one number of clients follow each other, so that their ratio is fair.
+        let mut turns: BTreeMap<usize, Vec<Lane>> = BTreeMap::new();
+        for lane in lanes {
+            for clients in self.numbers_of_clients(lane, work, duration).await? {
+                turns.entry(clients).or_default().push(lane);
+            }
         }
         let rounds = self.args.rounds as usize;
         for round in 0..rounds {
             eprintln!("{}: round {} of {rounds} …", work.title(), round + 1);
             let fdatasync_us = disk::probe(self.dir, DISK_DURATION)?.median_us as f64;
             self.fdatasyncs_us.push(fdatasync_us);
-            for at in 0..lanes.len() {
-                let lane = lanes[(at + round) % lanes.len()];
-                let measured = self.turn(lane, work, self.clients[&(work, lane)], duration).await?;
-                self.rounds.entry((work, lane)).or_default().push(Round::of(&measured, fdatasync_us));
+            for (&clients, lanes) in &turns {
+                for &lane in lanes.iter().cycle().skip(round).take(lanes.len()) {
+                    let measured = self.turn(lane, work, clients, duration).await?;
+                    let rounds = self.rounds.entry((work, lane)).or_default().entry(clients).or_default();
+                    rounds.push(Round::of(&measured, fdatasync_us));
+                }
             }
         }
         Ok(())
     }
 
-    /// Warms a system up, and returns the number of clients with which it is fastest.
-    async fn best_clients(&mut self, lane: Lane, work: Work, duration: Duration) -> Outcome<usize> {
+    /// Warms a system up, and returns the numbers of clients of its curve, or else the one with which it is fastest.
+    async fn numbers_of_clients(&mut self, lane: Lane, work: Work, duration: Duration) -> Outcome<Vec<usize>> {
         if work == Work::HalfRate {
-            return Ok(self.clients[&(Work::Lock, lane)]);
+            return Ok(self.best(Work::Lock, lane).map(|(clients, _)| clients).into_iter().collect());
         }
         let choices: Vec<usize> = self.args.clients.iter().map(|clients| usize::from(*clients)).collect();
         if work.takes_tickets() && work != Work::Adjacent {
             self.turn(lane, work, choices[choices.len() / 2], duration).await?;
         }
-        if let [only] = choices[..] {
-            return Ok(only);
+        if lane.has_curve(work) || choices.len() == 1 {
+            return Ok(choices);
         }
         let mut rates = Vec::new();
-        for clients in choices {
+        for clients in choices.into_iter().filter(|clients| *clients > 1) {
             rates.push((clients, self.turn(lane, work, clients, duration).await?.per_second()));
         }
-        Ok(rates.into_iter().max_by(|one, other| one.1.total_cmp(&other.1)).expect("the flag has a value").0)
+        Ok(rates.into_iter().max_by(|one, other| one.1.total_cmp(&other.1)).map_or(vec![1], |(best, _)| vec![best]))
     }
 
-    fn median_rate(&self, work: Work, lane: Lane) -> f64 {
-        let rounds = self.rounds.get(&(work, lane)).map(Vec::as_slice).unwrap_or_default();
-        median(rounds.iter().map(|round| round.per_second))
+    /// Returns the number of clients with the highest median rate, and that rate.
+    fn best(&self, work: Work, lane: Lane) -> Option<(usize, f64)> {
+        let rate = |rounds: &[Round]| median(rounds.iter().map(|round| round.per_second));
+        let rates = self.rounds.get(&(work, lane))?.iter().map(|(clients, rounds)| (*clients, rate(rounds)));
+        rates.max_by(|one, other| one.1.total_cmp(&other.1))
     }
 
     /// Returns half of the highest rate of the slower system of the [`PAIR`], or of this system if it is slower still.
     fn half_rate(&self, lane: Lane) -> f64 {
-        let rates = PAIR.into_iter().chain([lane]).map(|lane| self.median_rate(Work::Lock, lane));
+        let rates = PAIR.into_iter().chain([lane]).filter_map(|lane| Some(self.best(Work::Lock, lane)?.1));
         rates.fold(f64::INFINITY, f64::min) / 2.0
     }
 
@@ -188,7 +214,9 @@ impl Comparison<'_> {
     async fn turn(&mut self, lane: Lane, work: Work, clients: usize, duration: Duration) -> Outcome<Measured> {
         let seconds = duration.as_secs_f64();
         let rate = (work == Work::HalfRate).then(|| self.half_rate(lane));
-        let pieces = match (rate, self.rates.get(&(work, lane))) {
+        let known = self.rates.get(&(work, lane));
+        let likely = known.and_then(|rates| rates.get(&clients).or(rates.values().max_by(|a, b| a.total_cmp(b))));
+        let pieces = match (rate, likely) {
             _ if !work.takes_tickets() => usize::MAX,
             _ if work == Work::Adjacent => hall_pairs(seconds),
             (Some(rate), _) => (rate * seconds).ceil() as usize,
@@ -204,7 +232,7 @@ impl Comparison<'_> {
         if measured.done + measured.refused == 0 {
             return Err(format!("{}: {}: nothing was done: {:?}", lane.name(), work.title(), measured.failed).into());
         }
-        let highest = self.rates.entry((work, lane)).or_default();
+        let highest = self.rates.entry((work, lane)).or_default().entry(clients).or_default();
         *highest = highest.max(measured.per_second());
         Ok(measured)
     }
@@ -235,19 +263,25 @@ impl Comparison<'_> {
 
     fn results(self) -> Results {
         let (processors, model) = processors();
-        let series = self.rounds.into_iter().map(|((work, lane), rounds)| Series {
-            work,
-            lane,
-            system: lane.name(),
-            clients: self.clients[&(work, lane)],
-            rounds,
-        });
+        let (mut series, mut curves) = (Vec::new(), Vec::new());
+        for (&(work, lane), by_clients) in &self.rounds {
+            for (&clients, rounds) in by_clients {
+                let one = Series { work, lane, system: lane.name(), clients, rounds: rounds.clone() };
+                if self.best(work, lane).is_some_and(|(best, _)| best == clients) {
+                    series.push(one.clone());
+                }
+                if lane.has_curve(work) {
+                    curves.push(one);
+                }
+            }
+        }
         Results {
             processors,
             model,
             versions: self.systems.versions.clone(),
             fdatasync_us: median(self.fdatasyncs_us.iter().copied()),
-            series: series.collect(),
+            series,
+            curves,
         }
     }
 }

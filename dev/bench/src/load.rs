@@ -58,6 +58,8 @@ pub struct Measured {
     pub took: Duration,
     /// The system's processes.
     pub system: Usage,
+    /// CPU time of the server that has used the most, in microseconds: a leader, or PostgreSQL's primary.
+    pub busiest_us: u64,
     /// CPU time of this process, in microseconds.
     pub generator_us: u64,
 }
@@ -71,6 +73,7 @@ impl Measured {
             latencies_us: Histogram::new_with_max(LATENCY_US_MAX, 3).expect("the bounds are valid"),
             took: Duration::ZERO,
             system: Usage::default(),
+            busiest_us: 0,
             generator_us: 0,
         }
     }
@@ -143,9 +146,11 @@ impl Pieces {
     }
 }
 
-/// Lets the clients do their work, and measures them and the system's `processes`.
+/// Lets the clients do their work, and measures them and the system's `processes`, of which each is one server.
 pub async fn drive<C: Client>(clients: Vec<C>, turn: &Turn, processes: &[u32]) -> Outcome<Measured> {
-    let (system, generator_us) = (Usage::of(processes)?, usage::own_cpu_us());
+    let servers = || processes.iter().map(|pid| Usage::of(&[*pid])).collect::<Result<Vec<_>, _>>();
+    let before = servers()?;
+    let generator_us = usage::own_cpu_us();
     let pieces = Arc::new(Pieces { next: AtomicUsize::new(0), turn: *turn, started: Instant::now() });
     let mut running = JoinSet::new();
     for client in clients {
@@ -159,7 +164,10 @@ pub async fn drive<C: Client>(clients: Vec<C>, turn: &Turn, processes: &[u32]) -
     }
     measured.took = pieces.started.elapsed();
     measured.generator_us = usage::own_cpu_us().saturating_sub(generator_us);
-    measured.system = Usage::of(processes)?.since(system);
+    for used in servers()?.into_iter().zip(before).map(|(now, before)| now.since(before)) {
+        measured.busiest_us = measured.busiest_us.max(used.processor_us);
+        measured.system = Usage { processor_us: measured.system.processor_us + used.processor_us, ..used };
+    }
     // Not before: a server's process for one connection takes its figures along when that closes.
     drop(connected);
     Ok(measured)

@@ -62,6 +62,9 @@ impl Work {
         Work::Nothing,
     ];
 
+    /// The work whose latency is drawn against its throughput.
+    pub const CURVES: [Work; 2] = [Work::Lock, Work::Hold];
+
     /// Returns the heading of its table.
     pub fn title(self) -> &'static str {
         match self {

@@ -32,6 +32,8 @@ fn all_systems_record_what_they_acknowledge() {
     for one in series {
         check(one, &one["rounds"][0]);
     }
+    let curves = figures["curves"].as_array().expect("a list");
+    assert_eq!([systems(curves, "lock").len(), systems(curves, "hold").len()], [2, 2]);
     let locking = systems(series, "lock");
     assert_eq!(locking.len(), 7, "{locking:?}");
     for work in ["lock", "half_rate", "hot", "purchase", "hold", "standing", "adjacent"] {
@@ -78,6 +80,7 @@ fn check(series: &Value, round: &Value) {
     assert!(figure("p50_us") <= figure("p99_us") && figure("p99_us") <= figure("p999_us"), "{series}");
     // With one request in flight for each client, nobody waits longer than the turn.
     assert!(figure("p50_us") <= 1_010_000.0 * figure("seconds"), "{series}");
+    assert!(figure("busiest_us") <= figure("processor_us"), "{series}");
     match series["work"].as_str() {
         Some("hot") => assert_eq!(figure("done"), 1.0, "one buyer gets the ticket: {series}"),
         _ => assert_eq!(figure("refused"), 0.0, "nobody competes: {series}"),

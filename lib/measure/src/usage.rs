@@ -18,9 +18,9 @@ pub struct Usage {
 /// One line of `/proc/PID/stat`.
 struct Stat {
     parent: u32,
-    own_ticks: u64,
+    own_us: u64,
     /// Of children that have ended.
-    ended_ticks: u64,
+    ended_us: u64,
 }
 
 impl Usage {
@@ -35,8 +35,8 @@ impl Usage {
             }
         }
         let below = all.iter().filter(|(pid, _)| is_below(**pid, roots, &all));
-        let ticks: u64 = below.map(|(_, stat)| stat.own_ticks + stat.ended_ticks).sum();
-        Ok(Usage { processor_us: ticks * TICK_US, written_bytes: written_bytes() })
+        let used_us = below.map(|(pid, stat)| stat.own_us.max(first_thread_us(*pid).unwrap_or(0)) + stat.ended_us);
+        Ok(Usage { processor_us: used_us.sum(), written_bytes: written_bytes() })
     }
 
     /// Returns what was used since `before`.
@@ -50,7 +50,14 @@ impl Usage {
 
 /// Returns the CPU time of a process without its children, in microseconds; `None` if there is no such process.
 pub fn cpu_us(pid: u32) -> Option<u64> {
-    Some(read_stat(&pid.to_string())?.own_ticks * TICK_US)
+    Some(read_stat(&pid.to_string())?.own_us)
+}
+
+/// Returns the exact CPU time of a process's first thread, in microseconds. PostgreSQL has a process for each
+/// connection, and with hundreds of them, most use less than a tick in a short run.
+fn first_thread_us(pid: u32) -> Option<u64> {
+    let text = fs::read_to_string(format!("/proc/{pid}/schedstat")).ok()?;
+    Some(text.split_whitespace().next()?.parse::<u64>().ok()? / 1_000)
 }
 
 /// Returns the CPU time of this process alone, in microseconds.
@@ -87,8 +94,8 @@ fn parse_stat(text: &str) -> Option<Stat> {
     let field = |number: usize| fields.get(number - 3)?.parse::<u64>().ok();
     Some(Stat {
         parent: u32::try_from(field(4)?).ok()?,
-        own_ticks: field(14)? + field(15)?,
-        ended_ticks: field(16)? + field(17)?,
+        own_us: (field(14)? + field(15)?) * TICK_US,
+        ended_us: (field(16)? + field(17)?) * TICK_US,
     })
 }
 
@@ -121,7 +128,7 @@ mod tests {
     fn a_program_with_brackets_in_its_name_is_read() {
         let line = "77 (a) b)) S 5 77 77 0 -1 4194304 1 2 3 4 100 20 3 4 20 0 1 0 500 0 0";
         let stat = parse_stat(line).unwrap();
-        assert_eq!((stat.parent, stat.own_ticks, stat.ended_ticks), (5, 120, 7));
+        assert_eq!((stat.parent, stat.own_us, stat.ended_us), (5, 1_200_000, 70_000));
         assert!(parse_stat("77 (a) S 5").is_none());
     }
 

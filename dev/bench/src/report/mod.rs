@@ -1,6 +1,7 @@
 //! The figures of a run, and what follows from them.
 
 pub mod cells;
+mod curve;
 pub mod page;
 mod plot;
 pub mod table;
@@ -23,7 +24,10 @@ pub struct Results {
     pub versions: Vec<String>,
     /// Median time of one 8 kB write with fdatasync, in microseconds.
     pub fdatasync_us: f64,
+    /// Each system with its best number of clients.
     pub series: Vec<Series>,
+    /// The systems that have a curve, with each number of clients in ascending order.
+    pub curves: Vec<Series>,
 }
 
 /// One system with one kind of work.
@@ -33,7 +37,6 @@ pub struct Series {
     #[serde(skip)]
     pub lane: Lane,
     pub system: String,
-    /// Its best number of clients.
     pub clients: usize,
     pub rounds: Vec<Round>,
 }
@@ -54,6 +57,8 @@ pub struct Round {
     pub fdatasync_us: f64,
     /// Of the system's processes, for each response.
     pub processor_us: f64,
+    /// Of the server that has used the most, for each response.
+    pub busiest_us: f64,
     /// Of the load generator, for each response.
     pub generator_us: f64,
     /// For each response. `None`: the system does not show them.
@@ -76,6 +81,7 @@ impl Round {
             p999_us: latency(0.999),
             fdatasync_us,
             processor_us: measured.system.processor_us as f64 / responses,
+            busiest_us: measured.busiest_us as f64 / responses,
             generator_us: measured.generator_us as f64 / responses,
             written_bytes: measured.system.written_bytes.map(|bytes| bytes as f64 / responses),
         }
@@ -103,6 +109,11 @@ impl Results {
     /// Returns the systems with one kind of work, in their order.
     pub fn of(&self, work: Work) -> impl Iterator<Item = &Series> {
         self.series.iter().filter(move |series| series.work == work)
+    }
+
+    /// Returns the points of the curves of one kind of work.
+    pub fn points(&self, work: Work) -> impl Iterator<Item = &Series> {
+        self.curves.iter().filter(move |series| series.work == work)
     }
 
     pub fn find(&self, work: Work, lane: Lane) -> Option<&Series> {
@@ -140,6 +151,7 @@ pub fn sample() -> Results {
         p999_us: 130_000.0,
         fdatasync_us: 230.0,
         processor_us: 190.0,
+        busiest_us: 80.0,
         generator_us: 21.0,
         written_bytes: Some(2_345.0),
     };
@@ -163,6 +175,12 @@ pub fn sample() -> Results {
             series(Work::HalfRate, Lane::Holdfast(3), [2_500.0, 2_500.0, 2_500.0]),
             series(Work::Hot, Lane::Holdfast(3), [8_000.0, 8_000.0, 8_000.0]),
             series(Work::Ticket, Lane::Holdfast(3), [5_000.0, 5_000.0, 5_000.0]),
+        ],
+        curves: vec![
+            Series { clients: 1, ..series(Work::Lock, Lane::Replicated, [1_000.0, 1_000.0, 1_000.0]) },
+            series(Work::Lock, Lane::Replicated, [3_000.0, 4_000.0, 2_500.0]),
+            Series { clients: 1, ..series(Work::Lock, Lane::Holdfast(3), [500.0, 600.0, 700.0]) },
+            series(Work::Lock, Lane::Holdfast(3), [4_500.0, 8_000.0, 5_000.0]),
         ],
     }
 }

@@ -2,15 +2,21 @@
 
 use holdfast_measure::page::Page;
 
-use super::{Results, plot, table};
+use super::{Results, curve, plot, table};
 use crate::Outcome;
+use crate::work::Work;
 
 /// Replaces the page's tables and plots by those of a run.
 pub fn write(page: &Page, results: &Results) -> Outcome<()> {
     let rates = page.put_chart("rates", "Locks a second, by system", &plot::rates(results))?;
     let title = "Latencies at half of the highest rate, by system";
     let latencies = page.put_chart("latencies", title, &plot::latencies(results))?;
-    Ok(page.put(&(table::all(results) + &rates + &latencies))?)
+    let mut text = table::all(results) + &rates + &latencies;
+    for work in Work::CURVES.into_iter().filter(|work| results.points(*work).next().is_some()) {
+        let name = format!("curve-{work:?}").to_lowercase();
+        text += &page.put_chart(&name, &curve::title(work), &curve::plot(results, work))?;
+    }
+    Ok(page.put(&text)?)
 }
 
 #[cfg(test)]
@@ -39,6 +45,7 @@ mod tests {
             assert_eq!((text.matches("### One lock a request").count(), text.matches(BEGIN).count()), (1, 1));
         }
         assert!(dir.path().join("performance/rates.svg").exists());
+        assert!(dir.path().join("performance/curve-lock.svg").exists());
         assert!(Page::open(&path, "another command").is_err());
         fs::write(&path, END.to_string() + BEGIN).unwrap();
         assert!(Page::open(&path, COMMAND).is_err());

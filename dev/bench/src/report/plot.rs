@@ -13,6 +13,7 @@ const RIGHT: f64 = 740.0;
 const TOP: f64 = 48.0;
 const ROW: f64 = 30.0;
 const OURS: &str = "#2563eb";
+const OTHER_BUILDS: &str = "#d97706";
 const OTHERS: &str = "#8b95a3";
 /// The shortest latency on the axis, in microseconds.
 const SHORTEST_US: f64 = 100.0;
@@ -68,8 +69,12 @@ pub fn latencies(results: &Results) -> String {
     })
 }
 
-fn colour(series: &Series) -> &'static str {
-    if matches!(series.lane, Lane::Holdfast(_)) { OURS } else { OTHERS }
+pub(super) fn colour(series: &Series) -> &'static str {
+    match series.lane {
+        Lane::Holdfast(_) => OURS,
+        Lane::OtherBuild(_) => OTHER_BUILDS,
+        _ => OTHERS,
+    }
 }
 
 /// Draws one row a system: its name, and what `draw` makes of it at the height `y`.
@@ -81,10 +86,15 @@ fn picture(title: &str, results: &Results, work: Work, draw: impl Fn(&Series, f6
         rows += &draw(series, y);
         y += ROW;
     }
+    frame(title, y, &rows)
+}
+
+/// Returns a picture with a title above its `content`.
+pub(super) fn frame(title: &str, height: f64, content: &str) -> String {
     format!(
-        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {WIDTH} {y:.0}' font-family='sans-serif' font-size='13'>\n\
+        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {WIDTH} {height:.0}' font-family='sans-serif' font-size='13'>\n\
          <title>{title}</title>\n<rect width='100%' height='100%' fill='white'/>\n\
-         <text x='16' y='28' font-size='15' font-weight='bold'>{title}</text>\n{rows}</svg>\n"
+         <text x='16' y='28' font-size='15' font-weight='bold'>{title}</text>\n{content}</svg>\n"
     )
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::cells::grouped;
-use super::{Results, Series, median, range};
+use super::{Results, Series, curve, median, range};
 use crate::systems::{Lane, PAIR};
 use crate::work::Work;
 
@@ -20,6 +20,7 @@ pub fn all(results: &Results) -> String {
     for work in Work::ALL.into_iter().filter(|work| results.of(*work).next().is_some()) {
         let rounds = results.of(work).map(|series| series.rounds.len()).max().unwrap_or_default();
         text += &format!("\n### {}\n\nRounds: {rounds}.\n\n{}", work.title(), one(results, work));
+        text += &curve::table(results, work);
     }
     text
 }
@@ -47,7 +48,7 @@ fn ratios(results: &Results) -> String {
 }
 
 /// Returns the median of the rounds' ratios, and their range.
-fn ratio(ratios: &[f64]) -> String {
+pub(super) fn ratio(ratios: &[f64]) -> String {
     let (lowest, highest) = range(ratios.iter().copied());
     format!("{:.2} ({lowest:.2} to {highest:.2})", median(ratios.iter().copied()))
 }
@@ -55,8 +56,8 @@ fn ratio(ratios: &[f64]) -> String {
 /// Returns the table of one kind of work.
 fn one(results: &Results, work: Work) -> String {
     let mut text = String::from(
-        "| system | clients | requests/s | lowest to highest | p50 | p99 | p99.9 | CPU per request | written per request | client's CPU per request |\n\
-         |---|---|---|---|---|---|---|---|---|---|\n",
+        "| system | clients | requests/s | lowest to highest | p50 | p99 | p99.9 | CPU per request | … of the busiest server | written per request | client's CPU per request |\n\
+         |---|---|---|---|---|---|---|---|---|---|---|\n",
     );
     results.of(work).for_each(|series| text += &row(series));
     let failed: u64 = results.of(work).flat_map(|series| &series.rounds).flat_map(|round| round.failed.values()).sum();
@@ -72,6 +73,11 @@ fn one(results: &Results, work: Work) -> String {
         let medians = ours.rounds.iter().zip(&theirs.rounds).map(|(own, other)| own.p50_us / other.p50_us);
         let medians = ratio(&medians.collect::<Vec<_>>());
         text += &format!("At the same rate, their median is {medians} times that of the replicated PostgreSQL.\n");
+    }
+    if let Some(ours) = results.find(work, Lane::Holdfast(3)).filter(|_| work != Work::HalfRate) {
+        for other in results.of(work).filter(|other| matches!(other.lane, Lane::OtherBuild(_))) {
+            text += &format!("\n{}: {} times our throughput.\n", other.system, ratio(&other.ratios(ours)));
+        }
     }
     text
 }
@@ -106,6 +112,7 @@ fn row(series: &Series) -> String {
         milliseconds(series.median(|round| round.p99_us)),
         milliseconds(series.median(|round| round.p999_us)),
         format!("{:.0} µs", series.median(|round| round.processor_us)),
+        format!("{:.0} µs", series.median(|round| round.busiest_us)),
         written.map_or("not shown".into(), |bytes| format!("{} B", grouped(median(bytes)))),
         format!("{:.0} µs", series.median(|round| round.generator_us)),
     ];
@@ -123,7 +130,7 @@ fn failures(results: &Results, work: Work) -> Vec<String> {
     failures.into_iter().map(|((lane, why), count)| format!("{}: {count} with {why}", lane.name())).collect()
 }
 
-fn milliseconds(us: f64) -> String {
+pub(super) fn milliseconds(us: f64) -> String {
     if us < 10_000.0 { format!("{:.2} ms", us / 1_000.0) } else { format!("{:.0} ms", us / 1_000.0) }
 }
 
@@ -139,7 +146,7 @@ mod tests {
             text.contains("| One lock a request | – | – | 2.00 (1.50 to 2.00) | – | 5.00 (5.00 to 10.00) |\n"),
             "{text}"
         );
-        let row = "| PostgreSQL without HTTP | 16 | 9,000 | 8,000 to 10,000 | 1.50 ms | 12 ms | 130 ms | 190 µs | 2,345 B | 21 µs |";
+        let row = "| PostgreSQL without HTTP | 16 | 9,000 | 8,000 to 10,000 | 1.50 ms | 12 ms | 130 ms | 190 µs | 80 µs | 2,345 B | 21 µs |";
         assert!(text.contains(row) && text.contains("### One lock a request\n\nRounds: 3.\n"), "{text}");
         assert!(text.contains("p99 is 52 and p99.9 is 565 times as long as one fdatasync"), "{text}");
         assert!(text.contains("serve 1.60 times as many losing buyers as linearizable reads"), "{text}");

@@ -12,7 +12,7 @@ pub mod shop;
 pub mod show;
 mod sql;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::Outcome;
 use crate::load::{Measured, Turn};
@@ -25,8 +25,16 @@ use shop::Shop;
 
 /// Clients of the benchmarks that measure Holdfast alone.
 pub const CLIENTS: usize = 64;
-/// The sizes of Holdfast's clusters.
-pub const NODES: [usize; 2] = [1, 3];
+/// The systems of a whole comparison.
+pub const ALL: [Lane; 7] = [
+    Lane::Direct,
+    Lane::Service,
+    Lane::Replicated,
+    Lane::ReplicatedService,
+    Lane::Etcd,
+    Lane::Holdfast(1),
+    Lane::Holdfast(3),
+];
 /// The two systems whose latencies are compared at the same rate.
 pub const PAIR: [Lane; 2] = [Lane::Holdfast(3), Lane::Replicated];
 
@@ -45,6 +53,8 @@ pub enum Lane {
     Etcd,
     /// Holdfast, with so many nodes.
     Holdfast(usize),
+    /// Three nodes of another build of Holdfast. The first has the number 1.
+    OtherBuild(usize),
 }
 
 impl Lane {
@@ -57,7 +67,13 @@ impl Lane {
             Lane::ReplicatedService => "PostgreSQL, replicated, thin service".into(),
             Lane::Etcd => "etcd, 3 nodes".into(),
             Lane::Holdfast(count) => format!("Holdfast, {}", nodes(count)),
+            Lane::OtherBuild(number) => format!("Other build {number}, 3 nodes"),
         }
+    }
+
+    /// Returns whether the system does this work with every number of clients in every round.
+    pub fn has_curve(self, work: Work) -> bool {
+        Work::CURVES.contains(&work) && (PAIR.contains(&self) || matches!(self, Lane::OtherBuild(_)))
     }
 
     /// Returns whether the system does this work. etcd has no tickets to list and no payments. Standbys change nothing
@@ -72,49 +88,72 @@ impl Lane {
     }
 }
 
+/// A PostgreSQL, with the thin service in front of it if that is measured.
+struct Database {
+    // Fields are dropped in this order, so the service ends before its database.
+    shop: Option<Shop>,
+    server: PostgresServer,
+}
+
+#[derive(Default)]
 pub struct Systems {
-    // Fields are dropped in this order, so each service ends before its database.
-    shop: Shop,
-    postgres: PostgresServer,
-    replicated_shop: Shop,
-    replicated: PostgresServer,
-    etcd: EtcdCluster,
+    single: Option<Database>,
+    replicated: Option<Database>,
+    etcd: Option<EtcdCluster>,
     holdfast: Vec<(Lane, HoldfastCluster)>,
     /// The version of each program.
     pub versions: Vec<String>,
 }
 
 impl Systems {
-    /// Starts all systems below `dir`.
-    pub async fn start(holdfast: &Path, dir: &Path) -> Outcome<Systems> {
-        eprintln!("starting PostgreSQL, etcd and Holdfast …");
-        let postgres = PostgresServer::start(holdfast, &dir.join("postgres"), &[]).await?;
-        let shop = Shop::start(holdfast, &dir.join("service.log"), &postgres).await?;
-        let replicated = PostgresServer::start(holdfast, &dir.join("postgres-replicated"), &STANDBYS).await?;
-        let replicated_shop = Shop::start(holdfast, &dir.join("service-replicated.log"), &replicated).await?;
-        let etcd = EtcdCluster::start(holdfast, dir).await?;
-        let versions = vec![postgres.version.clone(), etcd.version.clone(), output_of(holdfast, &["--version"])?];
-        let mut clusters = Vec::new();
-        for nodes in NODES {
-            let cluster = HoldfastCluster::start(holdfast, &dir.join(format!("holdfast-{nodes}")), nodes).await?;
-            clusters.push((Lane::Holdfast(nodes), cluster));
+    /// Starts the systems of `lanes` below `dir`. `others`: the builds of [`Lane::OtherBuild`].
+    pub async fn start(lanes: &[Lane], holdfast: &Path, others: &[PathBuf], dir: &Path) -> Outcome<Systems> {
+        eprintln!("starting the systems …");
+        let mut systems = Systems::default();
+        for (name, standbys, direct, service, database) in [
+            ("postgres", &[][..], Lane::Direct, Lane::Service, &mut systems.single),
+            ("postgres-replicated", &STANDBYS[..], Lane::Replicated, Lane::ReplicatedService, &mut systems.replicated),
+        ] {
+            if lanes.contains(&direct) {
+                let server = PostgresServer::start(holdfast, &dir.join(name), standbys).await?;
+                let log = dir.join(format!("{name}-service.log"));
+                let shop = match lanes.contains(&service) {
+                    true => Some(Shop::start(holdfast, &log, &server).await?),
+                    false => None,
+                };
+                systems.versions = vec![server.version.clone()];
+                *database = Some(Database { shop, server });
+            }
         }
-        Ok(Systems { shop, postgres, replicated_shop, replicated, etcd, holdfast: clusters, versions })
-    }
-
-    /// Returns everything that is measured.
-    pub fn lanes(&self) -> Vec<Lane> {
-        let others = [Lane::Direct, Lane::Service, Lane::Replicated, Lane::ReplicatedService, Lane::Etcd];
-        others.into_iter().chain(self.holdfast.iter().map(|(lane, _)| *lane)).collect()
+        if lanes.contains(&Lane::Etcd) {
+            systems.versions.push(systems.etcd.insert(EtcdCluster::start(holdfast, dir).await?).version.clone());
+        }
+        systems.versions.push(output_of(holdfast, &["--version"])?);
+        for lane in lanes {
+            let (program, name, nodes) = match *lane {
+                Lane::Holdfast(nodes) => (holdfast, format!("holdfast-{nodes}"), nodes),
+                Lane::OtherBuild(number) => {
+                    let program = others[number - 1].as_path();
+                    let file = program.file_name().unwrap_or_default().display();
+                    let version = output_of(program, &["--version"])?;
+                    systems.versions.push(format!("other build {number}: {version} (`{file}`)"));
+                    (program, format!("other-{number}"), 3)
+                }
+                _ => continue,
+            };
+            systems.holdfast.push((*lane, HoldfastCluster::start(program, &dir.join(name), nodes).await?));
+        }
+        Ok(systems)
     }
 
     /// Returns the processes of all systems.
     pub fn processes(&self) -> Vec<u32> {
-        let mut all = self.postgres.processes();
-        all.extend(self.shop.processes());
-        all.extend(self.replicated.processes());
-        all.extend(self.replicated_shop.processes());
-        all.extend(self.etcd.processes());
+        let mut all = Vec::new();
+        for Database { shop, server } in self.single.iter().chain(&self.replicated) {
+            all.extend(server.processes());
+            all.extend(shop.iter().flat_map(Shop::processes));
+        }
+        all.extend(self.etcd.iter().flat_map(EtcdCluster::processes));
         all.extend(self.holdfast.iter().flat_map(|(_, cluster)| cluster.processes()));
         all
     }
@@ -123,12 +162,13 @@ impl Systems {
     pub async fn turn(&mut self, lane: Lane, turn: &Turn) -> Outcome<Measured> {
         let before = self.orders(lane, 0).await?;
         let measured = match lane {
-            Lane::Direct => self.postgres.turn(turn).await?,
-            Lane::Service => self.shop.turn(&mut self.postgres, turn).await?,
-            Lane::Replicated => self.replicated.turn(turn).await?,
-            Lane::ReplicatedService => self.replicated_shop.turn(&mut self.replicated, turn).await?,
-            Lane::Etcd => self.etcd.turn(turn).await?,
-            Lane::Holdfast(_) => self.cluster(lane)?.turn(turn).await?,
+            Lane::Direct | Lane::Replicated => self.database(lane)?.server.turn(turn).await?,
+            Lane::Service | Lane::ReplicatedService => {
+                let Database { shop, server } = self.database(lane)?;
+                running(lane, shop.as_mut())?.turn(server, turn).await?
+            }
+            Lane::Etcd => running(lane, self.etcd.as_mut())?.turn(turn).await?,
+            Lane::Holdfast(_) | Lane::OtherBuild(_) => self.cluster(lane)?.turn(turn).await?,
         };
         let locks = if turn.work.locks() { measured.done } else { 0 };
         let recorded = self.orders(lane, before + locks).await?.saturating_sub(before);
@@ -147,15 +187,22 @@ impl Systems {
     /// Counts the orders of a system, of which `expected` should be there.
     async fn orders(&mut self, lane: Lane, expected: u64) -> Outcome<u64> {
         match lane {
-            Lane::Direct | Lane::Service => self.postgres.orders().await,
-            Lane::Replicated | Lane::ReplicatedService => self.replicated.orders().await,
-            Lane::Etcd => self.etcd.orders().await,
-            Lane::Holdfast(_) => self.cluster(lane)?.orders(expected).await,
+            Lane::Etcd => running(lane, self.etcd.as_mut())?.orders().await,
+            Lane::Holdfast(_) | Lane::OtherBuild(_) => self.cluster(lane)?.orders(expected).await,
+            _ => self.database(lane)?.server.orders().await,
         }
     }
 
-    fn cluster(&mut self, lane: Lane) -> Outcome<&mut HoldfastCluster> {
-        let found = self.holdfast.iter_mut().find(|(known, _)| *known == lane);
-        found.map(|(_, cluster)| cluster).ok_or_else(|| format!("{} does not run", lane.name()).into())
+    fn database(&mut self, lane: Lane) -> Outcome<&mut Database> {
+        let is_single = matches!(lane, Lane::Direct | Lane::Service);
+        running(lane, if is_single { self.single.as_mut() } else { self.replicated.as_mut() })
     }
+
+    fn cluster(&mut self, lane: Lane) -> Outcome<&mut HoldfastCluster> {
+        running(lane, self.holdfast.iter_mut().find(|(known, _)| *known == lane).map(|(_, cluster)| cluster))
+    }
+}
+
+fn running<T>(lane: Lane, system: Option<T>) -> Outcome<T> {
+    system.ok_or_else(|| format!("{} does not run", lane.name()).into())
 }
