@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 #[test]
-fn both_prices_and_every_search_are_measured() {
+fn both_prices_every_search_and_the_door_are_measured() {
     let bench = Path::new(env!("CARGO_BIN_EXE_holdfast-bench"));
     let holdfast = bench.with_file_name("holdfast");
     assert!(holdfast.exists(), "{} is missing: build the whole workspace", holdfast.display());
@@ -13,5 +13,5 @@ fn both_prices_and_every_search_are_measured() {
     let output = command.output().expect("it starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let tables = String::from_utf8_lossy(&output.stdout);
-    assert_eq!((tables.matches(" µs |").count(), tables.matches(" ms |").count()), (2, 8), "{tables}");
+    assert_eq!((tables.matches(" µs |").count(), tables.matches(" ms |").count()), (4, 8), "{tables}");
 }

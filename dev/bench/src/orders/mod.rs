@@ -1,7 +1,9 @@
-//! `holdfast-bench orders`: what an order at a limited price costs, and how long staff wait to find an order.
+//! `holdfast-bench orders`: what an order at a limited price costs, how long staff wait to find an order, and what
+//! imported orders cost up to the door.
 //!
-//! Each part compares two cases in short alternating turns, so that a change of the machine's speed affects both alike.
+//! The first two parts compare two cases in short alternating turns, so that a change of the machine's speed affects both alike.
 
+mod door;
 mod prices;
 mod search;
 
@@ -22,13 +24,13 @@ const ROUNDS: usize = 20;
 /// The most tickets that the ledger lets one buyer hold.
 const TICKETS_PER_BUYER_MAX: usize = 1_000;
 
-/// Measure orders at a limited price, and the search among a show's orders (Linux)
+/// Measure orders at a limited price, the search among a show's orders, their import and their scans (Linux)
 #[derive(Debug, Args)]
 pub struct OrdersArgs {
     /// The program `holdfast`
     #[arg(long, value_name = "FILE")]
     holdfast: PathBuf,
-    /// Orders at each price, and of the larger show that is searched; the smaller one has a tenth
+    /// Orders at each price, and of the larger show that is searched; the smaller one and the import have a tenth
     #[arg(long, default_value_t = 30_000, value_name = "N", value_parser = value_parser!(u32).range(500..=100_000))]
     orders: u32,
     /// Directory for the data, on a disk; it is removed afterwards
@@ -54,7 +56,8 @@ pub async fn run(mut args: OrdersArgs) -> Outcome<()> {
 async fn measure(args: &OrdersArgs, dir: &Path) -> Outcome<String> {
     let prices = prices::table(&args.holdfast, dir, args.orders as usize).await?;
     let search = search::table(&args.holdfast, dir, args.orders as usize).await?;
-    Ok(format!("{prices}\n{search}"))
+    let door = door::table(&args.holdfast, dir, args.orders as usize / 10).await?;
+    Ok(format!("{prices}\n{search}\n{door}"))
 }
 
 /// Returns the two cases in the order in which they take their turns in a round.
