@@ -10,8 +10,8 @@ use std::time::Duration;
 use holdfast_raft::node::{Node, Options, StartError};
 use tokio::runtime::{Builder, Handle, Runtime};
 
-/// The threads only pass messages on, because apply and the disks get other threads. A message wakes an idle one too,
-/// so they are few.
+/// The threads pass messages on and apply light entries, while heavy entries and the disks get other threads. A message
+/// wakes an idle one too, so they are few.
 const CORES_PER_THREAD: usize = 2;
 const THREADS_MAX: usize = 4;
 

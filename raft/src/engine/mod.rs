@@ -3,7 +3,8 @@
 //! A node has two databases, `log/` and `state/`. Everything above uses this trait alone, so that the same log store
 //! and state run on RocksDB and on the simulator's disk. Calls block. The log's writer and the state's flusher make
 //! them on separate threads, and most others go through [`runtime::blocking`](crate::runtime::blocking). Only apply and
-//! short reads of the state make them in async tasks, if a row is not in memory.
+//! short reads of the state make them in async tasks, if a row is not in memory. Apply first hands its thread's other
+//! tasks over.
 //!
 //! There are no transactions, no snapshots for readers, and no iterators that outlive a call. Replication needs only
 //! one writer for each database, and pages of rows.
@@ -127,6 +128,27 @@ pub trait Engine: Debug + Send + Sync + 'static {
         order: Order,
         limit: usize,
     ) -> Result<Vec<(Bytes, Bytes)>, EngineError>;
+
+    /// Reads like [`get`](Engine::get), but never waits for the disk. `None`: only `get` can tell the result, which may
+    /// be an error.
+    fn get_in_memory(&self, table: TableNumber, key: &[u8]) -> Option<Option<Bytes>> {
+        let _ = (table, key);
+        None
+    }
+
+    /// Reads like [`range`](Engine::range), but neither waits for the disk nor passes many deleted rows. `None`: only
+    /// `range` can tell the result, which may be an error.
+    fn range_in_memory(
+        &self,
+        table: TableNumber,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Option<Vec<(Bytes, Bytes)>> {
+        let _ = (table, from, to, order, limit);
+        None
+    }
 
     /// Makes all earlier writes survive a power loss.
     fn sync(&self) -> Result<(), EngineError>;

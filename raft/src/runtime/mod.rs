@@ -70,6 +70,32 @@ pub fn in_place<T>(call: impl FnOnce() -> T) -> T {
     call()
 }
 
+/// Hands this thread's other tasks to another thread, until the calling task next yields. It is for work that turns out
+/// to be long after it has begun.
+///
+/// Tokio takes the tasks back after [`in_place`] unless another thread has begun to run them, so this waits for that.
+#[cfg(not(madsim))]
+pub fn hand_over() {
+    use tokio::runtime::{Handle, RuntimeFlavor};
+    /// One of the tasks may block its thread on a lock that the caller holds.
+    const TIMEOUT: std::time::Duration = std::time::Duration::from_millis(100);
+    if Handle::try_current().is_ok_and(|runtime| runtime.runtime_flavor() == RuntimeFlavor::MultiThread) {
+        let (running, has_run) = std::sync::mpsc::sync_channel(1);
+        tokio::spawn(async move { running.send(()) });
+        let _ = tokio::task::block_in_place(|| has_run.recv_timeout(TIMEOUT));
+    }
+}
+
+/// Does nothing, because work takes no time under the simulator.
+#[cfg(madsim)]
+pub fn hand_over() {}
+
+/// Lets this thread's other tasks run. Under the simulator, the caller has kept none of them waiting.
+pub async fn give_way() {
+    #[cfg(not(madsim))]
+    tokio::task::yield_now().await;
+}
+
 /// The runtime on which a node was started. Clients call the node from another runtime, and a task that they spawned
 /// there would wait for their work.
 #[derive(Clone)]

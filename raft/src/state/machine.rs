@@ -23,6 +23,7 @@ use openraft_rt::{WatchReceiver as _, WatchSender as _};
 use tokio::sync::oneshot;
 
 use super::database::storage;
+use super::effort::{SHARED_BYTES_MAX, SHARED_ROWS_MAX};
 use super::flush::{FlusherOp, QUEUE_OPS_MAX};
 use super::{AppliedState, Shared, closed};
 use crate::entry_timing::Stages;
@@ -35,6 +36,9 @@ use crate::witness::{self, Step};
 
 type Snapshot = SnapshotOf<TypeConfig, SnapshotFiles>;
 
+/// The work of an entry apart from its rows, as a number of rows.
+const ENTRY_ROWS: usize = 16;
+
 /// The state machine that openraft drives. Each state has one.
 pub struct StateMachine {
     shared: Arc<Shared>,
@@ -42,12 +46,16 @@ pub struct StateMachine {
     /// The times at which entries reach each stage, if they are recorded.
     stages: Option<Arc<Stages>>,
     checks_sequence: bool,
+    /// Whether the last entry was long or read the disk. Then the next one probably does so too.
+    was_heavy: bool,
+    /// The rows of the entries since apply last gave way to other tasks.
+    rows_in_turn: usize,
 }
 
 impl StateMachine {
     pub(super) fn new(shared: Arc<Shared>) -> StateMachine {
         let flushes = shared.flushes.subscribe();
-        StateMachine { shared, flushes, stages: None, checks_sequence: false }
+        StateMachine { shared, flushes, stages: None, checks_sequence: false, was_heavy: false, rows_in_turn: 0 }
     }
 
     /// Returns the machine with a record of the times at which it applies entries.
@@ -67,7 +75,7 @@ impl StateMachine {
     }
 
     /// Applies an entry, and records its time and duration.
-    fn apply_timed(&self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
+    fn apply_timed(&mut self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
         let index = entry.log_id.index();
         if let Some(next) = self.next_index().filter(|next| *next != index) {
             return Err(StorageFault::Replication(format!("entry {index} was to be applied in place of entry {next}")));
@@ -107,7 +115,7 @@ impl StateMachine {
         }
     }
 
-    fn apply_entry(&self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
+    fn apply_entry(&mut self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
         witness::report(Step::Applying { entry: &entry });
         let log_id = entry.log_id;
         let applied = match entry.payload {
@@ -128,7 +136,7 @@ impl StateMachine {
                 let batch = decode_batch(self.shared.settings.versions, log_id.index(), &payload)?;
                 let batch = if at_work(Bug::ExpireByLocalClock) { stamped_here(batch) } else { batch };
                 reach(Point::BeforeApply);
-                let applied = self.shared.write(|held| apply_batch(&self.shared, held, log_id, &batch))?;
+                let applied = self.apply_commands(log_id, &batch, payload.len())?;
                 reach(Point::AfterApply);
                 Some(applied)
             }
@@ -138,6 +146,23 @@ impl StateMachine {
             self.shared.read(|held| held.state.store().wake_watchers());
         }
         Ok(applied)
+    }
+
+    /// Applies a batch of so many `bytes`. It begins on the shared thread if it looks light and the lock is free.
+    fn apply_commands(&mut self, log_id: LogId, batch: &Batch, bytes: usize) -> Result<Applied, StorageFault> {
+        let apply = |held: &mut AppliedState, shares_thread: bool| {
+            held.state.store_mut().effort.begin(shares_thread);
+            let applied = apply_batch(&self.shared, held, log_id, batch);
+            (applied, held.state.store_mut().effort.end())
+        };
+        let looks_light = !self.was_heavy && bytes <= SHARED_BYTES_MAX;
+        let (applied, rows) = match looks_light.then(|| self.shared.held.try_write().ok()).flatten() {
+            Some(mut held) => apply(&mut held, true),
+            None => self.shared.write(|held| apply(held, false)),
+        };
+        self.was_heavy = rows.is_none();
+        self.rows_in_turn += rows.unwrap_or_default() + batch.commands.len() + ENTRY_ROWS;
+        applied
     }
 }
 
@@ -211,6 +236,11 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             let applied = self.apply_timed(entry).map_err(|fault| self.shared.fatal.latch(fault))?;
             if let Some(responder) = responder {
                 responder.send(Response(applied));
+            }
+            // A node that catches up has many light entries ready.
+            if self.rows_in_turn > SHARED_ROWS_MAX {
+                self.rows_in_turn = 0;
+                runtime::give_way().await;
             }
         }
         Ok(())

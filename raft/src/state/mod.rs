@@ -5,8 +5,8 @@
 //! flushes need no sync. openraft replays the entries after the last one.
 //!
 //! Readers are not isolated from apply. A reader holds a read lock for one page, and apply takes the write lock for one
-//! entry. Replication's own tasks hand their thread's other work over before they wait for that lock or apply an entry,
-//! so neither a slow reader nor a large entry delays a heartbeat.
+//! entry. Replication's own tasks hand their thread's other work over before they wait for that lock. Apply also does so
+//! for a long entry, and before it reads the disk (`effort`). So none of these delays a heartbeat.
 
 use std::io;
 use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
@@ -38,8 +38,11 @@ mod cache;
 pub(crate) mod database;
 #[cfg(test)]
 mod deleted_rows;
+mod effort;
 mod ends;
 mod flush;
+#[cfg(all(test, not(madsim)))]
+mod heartbeats;
 mod key;
 mod machine;
 mod offline;
@@ -132,7 +135,8 @@ impl Shared {
             return Ok(());
         }
         version::check("the cluster", version, self.settings.versions)?;
-        version::mark(&*self.disk, version).map_err(database::storage("marking the data directory's version"))?;
+        let marked = runtime::in_place(|| version::mark(&*self.disk, version));
+        marked.map_err(database::storage("marking the data directory's version"))?;
         self.version.store(version, Ordering::Release);
         tracing::info!(version, "the cluster's version");
         Ok(())

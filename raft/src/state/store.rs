@@ -17,6 +17,7 @@ use holdfast_ledger::storage::store::{Order, Read, StoreError, Write};
 use holdfast_ledger::storage::tables::Table;
 
 use super::cache::{self, RowCache, Rows};
+use super::effort::Effort;
 use super::ends::Ends;
 use super::key::Key;
 use super::overlay::{Changes, Overlay, Row};
@@ -48,6 +49,7 @@ pub struct StateStore {
     /// The rows that the current entry replaced in the active generation; `None`: there was no row.
     undo: Vec<(Table, Key, Option<Row>)>,
     watches: Watches,
+    pub(super) effort: Effort,
     /// The rows that were read by key and written so far, by the number of their table.
     counts: Vec<[AtomicU64; 2]>,
 }
@@ -71,6 +73,7 @@ impl StateStore {
             ends,
             undo: Vec::new(),
             watches: Watches::default(),
+            effort: Effort::default(),
             counts: (0..=u8::MAX).map(|_| Default::default()).collect(),
         }
     }
@@ -149,6 +152,7 @@ impl StateStore {
     /// Changes a row. Returns the earlier one if the cache or the active generation had it.
     fn set(&mut self, table: Table, key: &[u8], mut row: Row) -> Result<Option<Row>, StoreError> {
         *self.counts[table as usize][1].get_mut() += 1;
+        self.effort.count(1);
         let leaves_no_trace = row.is_none() && self.is_beyond_end(table, key)?;
         if row.is_some() {
             let starts = self.starts.get_mut().expect("nothing panics while it holds the starts");
@@ -173,14 +177,30 @@ impl StateStore {
             Some(row) => Ok(row.clone()),
             // A row of the engine changes only by a flush, and the layers above hide that.
             None if self.is_beyond_end(table, key)? => Ok(None),
-            None => self.engine.get(table as u8, key).map_err(store_error),
+            None => {
+                let in_memory = || self.engine.get_in_memory(table as u8, key);
+                self.effort.read(in_memory, || self.engine.get(table as u8, key)).map_err(store_error)
+            }
         }
+    }
+
+    fn engine_range(
+        &self,
+        table: Table,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Result<Page, StoreError> {
+        let in_memory = || self.engine.range_in_memory(table as u8, from, to, order, limit);
+        self.effort.read(in_memory, || self.engine.range(table as u8, from, to, order, limit)).map_err(store_error)
     }
 }
 
 impl Read for StateStore {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
         self.counts[table as usize][0].fetch_add(1, Ordering::Relaxed);
+        self.effort.count(1);
         let is_kept = cache::is_kept(table);
         if is_kept {
             let cached = self.cache.lock().expect("nothing panics while it holds the cache").get(table, key);
@@ -247,7 +267,7 @@ impl StateStore {
         if let Some(is_beyond) = ends().is_beyond(table, key) {
             return Ok(is_beyond);
         }
-        let stored = self.engine.range(table as u8, &[], None, Order::Descending, 1).map_err(store_error)?;
+        let stored = self.engine_range(table, &[], None, Order::Descending, 1)?;
         let frozen = self.frozen.as_ref().and_then(|frozen| frozen.last_key(table));
         let last = stored.first().map(|(key, _)| &key[..]).max(frozen);
         ends().found(table, last);
@@ -264,7 +284,7 @@ impl StateStore {
             return Ok(page);
         }
         let PageRequest { table, from, to, order, rows } = request;
-        let page = self.engine.range(*table as u8, from, to.as_deref(), *order, *rows).map_err(store_error)?;
+        let page = self.engine_range(*table, from, to.as_deref(), *order, *rows)?;
         if request.is_cached() {
             pages().insert(request.clone(), page.clone());
         }
@@ -285,6 +305,7 @@ impl StateStore {
         let mut stored = Stored::new(self, table, from, to, order);
         let mut rows = Vec::new();
         while rows.len() < limit {
+            self.effort.count(1);
             stored.fill((limit - rows.len()).min(PAGE_ROWS_MAX) + PAGE_SLACK_ROWS)?;
             let below = stored.page.last().map(|(key, _)| &key[..]);
             let keys = changed.iter_mut().filter_map(|layer| layer.peek().map(|(key, _)| &key[..]));

@@ -13,7 +13,7 @@ use std::time::Duration;
 use bytes::{BufMut, Bytes, BytesMut};
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::properties::{BLOCK_CACHE_USAGE, SIZE_ALL_MEM_TABLES};
-use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions};
+use rocksdb::{DB, Direction, IteratorMode, ReadOptions, ReadTier, WriteBatch, WriteOptions};
 
 use self::files::Location;
 use self::options::options;
@@ -32,6 +32,8 @@ const SCRUB_BYTES_MAX: u64 = 32 << 20;
 const SUSPECT: &str = "holdfast-suspect";
 /// Size of a change in a batch without its key and row, in bytes.
 const CHANGE_OVERHEAD_BYTES: usize = 12;
+/// Number of deleted or replaced keys that a read in memory passes between two rows.
+const SKIPPED_KEYS_MAX: u64 = 1_024;
 
 /// A RocksDB database in one directory of a data directory.
 pub struct RocksEngine {
@@ -110,6 +112,39 @@ impl RocksEngine {
         }
     }
 
+    fn read_range(
+        &self,
+        mut options: ReadOptions,
+        table: TableNumber,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Result<Vec<(Bytes, Bytes)>, rocksdb::Error> {
+        let from = stored_key(table, from);
+        let to = match to {
+            Some(to) => Some(stored_key(table, to)),
+            None => table.checked_add(1).map(|next| stored_key(next, &[])),
+        };
+        if limit == 0 || to.as_ref().is_some_and(|to| *to <= from) {
+            return Ok(Vec::new());
+        }
+        options.set_iterate_lower_bound(from.to_vec());
+        if let Some(to) = &to {
+            options.set_iterate_upper_bound(to.to_vec());
+        }
+        let mode = match order {
+            Order::Ascending => IteratorMode::From(&from, Direction::Forward),
+            Order::Descending => IteratorMode::End,
+        };
+        let mut rows = Vec::new();
+        for row in self.db.iterator_opt(mode, options).take(limit) {
+            let (key, row) = row?;
+            rows.push((Bytes::from(key).slice(1..), Bytes::from(row)));
+        }
+        Ok(rows)
+    }
+
     fn check_location(&self) -> Result<(), EngineError> {
         self.location.as_ref().map_or(Ok(()), Location::check)
     }
@@ -128,6 +163,16 @@ impl RocksEngine {
             (true, Purpose::State) => self.sync(),
         }
     }
+}
+
+/// Returns the options of a read that fails as incomplete instead of taking long.
+fn in_memory() -> ReadOptions {
+    let mut options = ReadOptions::default();
+    options.set_read_tier(ReadTier::BlockCache);
+    options.set_max_skippable_internal_keys(SKIPPED_KEYS_MAX);
+    // The last iterator over a compacted file would otherwise delete it.
+    options.set_background_purge_on_iterator_cleanup(true);
+    options
 }
 
 fn stored_key(table: TableNumber, key: &[u8]) -> Bytes {
@@ -204,29 +249,23 @@ impl Engine for RocksEngine {
         order: Order,
         limit: usize,
     ) -> Result<Vec<(Bytes, Bytes)>, EngineError> {
-        let from = stored_key(table, from);
-        let to = match to {
-            Some(to) => Some(stored_key(table, to)),
-            None => table.checked_add(1).map(|next| stored_key(next, &[])),
-        };
-        if limit == 0 || to.as_ref().is_some_and(|to| *to <= from) {
-            return Ok(Vec::new());
-        }
-        let mut options = ReadOptions::default();
-        options.set_iterate_lower_bound(from.to_vec());
-        if let Some(to) = &to {
-            options.set_iterate_upper_bound(to.to_vec());
-        }
-        let mode = match order {
-            Order::Ascending => IteratorMode::From(&from, Direction::Forward),
-            Order::Descending => IteratorMode::End,
-        };
-        let mut rows = Vec::new();
-        for row in self.db.iterator_opt(mode, options).take(limit) {
-            let (key, row) = row.map_err(self.failed("reading a range"))?;
-            rows.push((Bytes::from(key).slice(1..), Bytes::from(row)));
-        }
-        Ok(rows)
+        self.read_range(ReadOptions::default(), table, from, to, order, limit).map_err(self.failed("reading a range"))
+    }
+
+    fn get_in_memory(&self, table: TableNumber, key: &[u8]) -> Option<Option<Bytes>> {
+        let row = self.db.get_pinned_opt(stored_key(table, key), &in_memory()).ok()?;
+        Some(row.map(|row| Bytes::copy_from_slice(&row)))
+    }
+
+    fn range_in_memory(
+        &self,
+        table: TableNumber,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Option<Vec<(Bytes, Bytes)>> {
+        self.read_range(in_memory(), table, from, to, order, limit).ok()
     }
 
     fn sync(&self) -> Result<(), EngineError> {

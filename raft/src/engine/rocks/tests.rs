@@ -55,6 +55,23 @@ fn a_database_without_one_of_its_files_never_loses_rows_silently() {
 }
 
 #[test]
+fn a_read_in_memory_has_no_result_for_a_row_that_only_the_disk_has() {
+    let root = tempfile::tempdir().expect("a directory");
+    let engine = RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default()).expect("opens");
+    let (key, row) = (Bytes::from_static(b"key"), Bytes::from_static(b"row"));
+    let put = TableChange::Put { table: 1, key: key.clone(), row: row.clone() };
+    engine.write(vec![put], Durability::Unsynced).expect("written");
+    let read = || (engine.get_in_memory(1, &key), engine.range_in_memory(1, b"", None, Order::Ascending, 9));
+    let found = (Some(Some(row.clone())), Some(vec![(key.clone(), row.clone())]));
+    assert_eq!(read(), found, "the write buffer has it");
+    engine.sync().expect("flushed");
+    assert_eq!(read(), (None, None));
+    assert_eq!(engine.range_in_memory(1, b"", None, Order::Descending, 9), None);
+    assert_eq!(engine.get(1, &key), Ok(Some(row.clone())));
+    assert_eq!(read(), found, "the block cache has it");
+}
+
+#[test]
 fn one_handle_at_a_time() {
     let root = tempfile::tempdir().expect("a directory");
     let first = RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default()).expect("opens");
