@@ -1,6 +1,7 @@
 # `make run` shows Holdfast at work, and `make dev` opens a sample shop.
 # `make test` gives the verdict on a commit, and `make test-long` runs the long suites.
 # These build with the profile `dev`; `make package` and `cargo install` build the program for users, with `release`.
+# `make package` also trains and optimises it, unless PGO=0.
 
 # The variable of the home directory may be unset, as in a container, and the path may contain a space.
 HOME_DIR := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
@@ -27,6 +28,10 @@ QUICK_ROCKSDB = $(if $(filter prebuilt,$(ROCKSDB)),$(PREBUILT_ROCKSDB),$(COMPILE
 endif
 
 PROGRAM := $(CARGO_TARGET_DIR)/debug/holdfast
+RELEASE := $(CARGO_TARGET_DIR)/release
+# The program in the packages. It has profile-guided optimisation, unless PGO=0.
+OPTIMISED := $(if $(filter 0,$(PGO)),,$(CARGO_TARGET_DIR)/pgo)
+PACKAGED := $(or $(OPTIMISED),$(RELEASE))/holdfast
 CARGO_FLAGS := --workspace --all-targets --locked
 # Incremental compilation slows a first build down, which is the only one in CI and in most uses of `make run`.
 INCREMENTAL := $(if $(CI),,1)
@@ -59,7 +64,12 @@ SETUP = $(QUICK_ENV) dev/scripts/setup.sh "$(CARGO_TARGET_DIR)"
 # Its first argument is a profile in .config/nextest.toml, which selects the tests.
 RUN_TESTS := dev/scripts/run-tests.sh
 WORKSPACE_TESTS := $(CARGO_FLAGS)
+# With OF=FILE, `make smoke` and `make upgrade-test` start that program instead of the tests' build.
+# They get a link in the target directory, because they look for their tools next to the program.
+TESTED = $(if $(OF),HOLDFAST_TESTED="$(CLONE_DIR)/tested")
+LINK_TESTED = $(if $(OF),test -x "$(OF)" && ln -sfr "$(OF)" "$(CLONE_DIR)/tested")
 IGNORED_TESTS = $(QUICK_ENV) $(RUN_TESTS) ignored $(WORKSPACE_TESTS) --run-ignored only --no-capture
+SMOKE_TESTS = $(QUICK_ENV) $(TESTED) HOLDFAST_TOOLS="$(SYSTEM_TOOLS)" $(RUN_TESTS) smoke $(WORKSPACE_TESTS)
 SUITES := cluster payments browser manuals seeds
 
 # Steps build on each other, and cargo uses all CPUs by itself. So `make -j8` must not start them together.
@@ -69,7 +79,7 @@ unexport MAKEFLAGS
 unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCREMENTAL
 
 .PHONY: run build env check test-crate test test-long test-build sim sim-build walk models fmt clippy scripts fuzz soak drill upgrade-test
-.PHONY: dev mutants-safety
+.PHONY: dev mutants-safety binary smoke test-package bench-program
 .PHONY: doc audit tidy setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
 .PHONY: bench-payouts bench-drill bench-stadium bench-crowd bench-large
@@ -108,11 +118,16 @@ test:
 	@$(STAGE) linters $(THIS) fmt scripts
 	@$(STAGE) build $(THIS) test-build
 	@$(STAGE) simulator-build $(THIS) sim-build
+	@$(LINK_TESTED)
 	@code=0; \
 	$(STAGE) tests $(QUICK_ENV) $(RUN_TESTS) quick $(WORKSPACE_TESTS) || code=1; \
 	$(STAGE) simulator $(THIS) sim || code=1; \
-	$(STAGE) smoke $(QUICK_ENV) HOLDFAST_TOOLS="$(SYSTEM_TOOLS)" $(RUN_TESTS) smoke $(WORKSPACE_TESTS) || code=1; \
+	$(STAGE) smoke $(SMOKE_TESTS) || code=1; \
 	exit $$code
+
+smoke: tools-test
+	@$(LINK_TESTED)
+	@$(STAGE) smoke $(SMOKE_TESTS) $(TESTS)
 
 # SUITE=NAME runs one of the suites, and TESTS=WORD only its tests with that in their name.
 test-long:
@@ -158,12 +173,30 @@ sim: tools-check
 	@$(WRAPPED) cargo test $(MUTATION)
 	@$(SIM_ENV) $(RUN_TESTS) simulator $(SIM_TESTS) $(TESTS)
 
-# Makes the packages for users: an archive and a Debian package in $(CARGO_TARGET_DIR)/packages.
-package: setup-release manual
+# Builds the program for the packages. Its training needs neither PostgreSQL nor a network.
+ifdef OPTIMISED
+binary: bench-program
+	@dev/scripts/tools.sh "$(CARGO_TARGET_DIR)/tools" pgo
+	$(RELEASE_ENV) HOLDFAST_TOOLS="$(SYSTEM_TOOLS)" dev/scripts/pgo.sh "$(OPTIMISED)" "$(RELEASE)/holdfast-bench" \
+		"$(CARGO_TARGET_DIR)/tools/llvm-profdata"
+else
+binary: setup-release
 	$(RELEASE_ENV) cargo build --release --locked -p holdfast
+endif
+
+# Makes the packages for users: an archive and a Debian package in $(CARGO_TARGET_DIR)/packages, with the profile next to them.
+package: manual binary
 	$(SIM_ENV) CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" cargo build --profile sim --locked -p holdfast-sim
-	@deploy/package.sh "$(CARGO_TARGET_DIR)/release/holdfast" "$(CARGO_TARGET_DIR)/sim/sim/sim" "$(CARGO_TARGET_DIR)/manual" \
-		"$(CARGO_TARGET_DIR)/packages"
+	@deploy/package.sh "$(PACKAGED)" "$(CARGO_TARGET_DIR)/sim/sim/sim" "$(CARGO_TARGET_DIR)/manual" \
+		"$(CARGO_TARGET_DIR)/packages" $(if $(OPTIMISED),"$(OPTIMISED)/holdfast.profdata")
+
+# Tests the program that `make package` has built, or OF=FILE: the smoke tests, the oldest CPU, and the upgrade from RELEASED=FILE.
+test-package: override OF := $(or $(OF),$(PACKAGED))
+test-package: tools-emulator
+	$(if $(RELEASED),,$(error Name the binary of the last release: RELEASED=FILE))
+	@$(THIS) smoke OF="$(OF)"
+	@$(STAGE) cpu $(QUICK_ENV) $(TESTED) $(RUN_TESTS) manuals $(WORKSPACE_TESTS) --no-tests pass -E 'test(/^cpu::/)'
+	@$(STAGE) upgrade $(THIS) upgrade-test OF="$(OF)" RELEASED="$(RELEASED)"
 
 # Builds the manual as a site in $(CARGO_TARGET_DIR)/manual, and checks its links. It needs no RocksDB, so it does without setup.sh.
 manual:
@@ -198,7 +231,8 @@ fuzz: setup
 
 # Upgrades a cluster of the binary RELEASED to this build, one node after the other, under load.
 upgrade-test: tools-check
-	HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(IGNORED_TESTS) -E 'test(a_released_cluster)'
+	@$(LINK_TESTED)
+	HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(TESTED) $(IGNORED_TESTS) -E 'test(a_released_cluster)'
 
 # Removes each step of the safety arguments in dev/mutation/safety.txt, and requires that a seed or a test fails.
 mutants-safety: setup
@@ -216,23 +250,23 @@ screens: tools-browser tools-screens
 	mogrify -crop 1280x1365+0+0 +repage -resize x800 -strip docs/screens/readme.png
 
 # Measures the build that people install, and rewrites the tables of docs/results/BENCHMARKS.md. QUICK=1 has fewer rounds and
-# shorter loads. OF=FILE measures another build, and only prints its tables.
-RELEASE := $(CARGO_TARGET_DIR)/release
-MEASURED := $(or $(OF),$(RELEASE)/holdfast)
-WRITE := $(if $(OF),,--write docs/results/BENCHMARKS.md)
-BENCH_SALE = "$(RELEASE)/holdfast" bench sale --holdfast "$(MEASURED)" $(WRITE)
+# shorter loads. OF=FILE measures another build, and PGO=0 a plain one. Both only print their tables.
+MEASURED := $(or $(OF),$(PACKAGED))
+WRITE := $(if $(OF),,$(if $(OPTIMISED),--write docs/results/BENCHMARKS.md))
+BENCH_SALE = "$(PACKAGED)" bench sale --holdfast "$(MEASURED)" $(WRITE)
 bench: bench-cost bench-compare bench-sale bench-room bench-crowd bench-failover bench-archive bench-drill bench-greedy bench-orders \
 	bench-stadium
 
 bench-%: export HOLDFAST_TOOLS := $(SYSTEM_TOOLS)
-bench-build: setup-release tools-bench tools-run
-	$(RELEASE_ENV) cargo build --release --locked -p holdfast
+bench-build: tools-bench tools-run bench-program binary
+
+bench-program: setup-release
 	$(RELEASE_ENV) cargo build --release --locked -p holdfast-bench
 
 # Holdfast, PostgreSQL and etcd in turns. ONLY=standing,adjacent measures single workloads, and PAIR=1 only three nodes and the
-# replicated PostgreSQL. Both only print their tables.
+# replicated PostgreSQL. Both only print their tables. BESIDE=FILE adds three nodes of another build to the same rounds.
 bench-compare: bench-build
-	"$(RELEASE)/holdfast-bench" compare --holdfast "$(MEASURED)" \
+	"$(RELEASE)/holdfast-bench" compare --holdfast "$(MEASURED)" $(if $(BESIDE),--beside "$(BESIDE)") \
 		$(if $(QUICK),--rounds 2 --clients 64) $(if $(ONLY),--only $(ONLY)) $(if $(PAIR),--pair) $(if $(ONLY)$(PAIR),,$(WRITE))
 
 # The provider allows 19 purchases per second, so only a sale without its latencies has a whole stadium.
@@ -280,7 +314,7 @@ bench-payouts: tools-check
 
 # Counts what a lock and a purchase cost.
 bench-cost: bench-build
-	"$(RELEASE)/holdfast" bench cost --holdfast "$(MEASURED)" $(WRITE)
+	"$(PACKAGED)" bench cost --holdfast "$(MEASURED)" $(WRITE)
 
 # Builds the documentation of the code; a warning is an error.
 doc: setup

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Packs the program and the simulator for machines without this clone: an archive, and a package for Debian and its descendants.
-# Usage: package.sh PROGRAM SIMULATOR MANUAL DIR
-# MANUAL is the site of `make manual`.
+# Usage: package.sh PROGRAM SIMULATOR MANUAL DIR [PROFILE]
+# MANUAL is the site of `make manual`. PROFILE is the one with which PROGRAM was optimised, and becomes holdfast-VERSION-linux-ARCH.profdata.
 # Writes holdfast-VERSION-linux-ARCH.tar.gz to DIR, and holdfast_VERSION_ARCH.deb if there is a dpkg-deb.
 set -eu
 
@@ -58,6 +58,8 @@ name="holdfast-$version-linux-$machine"
 cp -a "$root" "$work/$name"
 tar -C "$work" --owner=0 --group=0 --sort=name -czf "$out/$name.tar.gz" "$name"
 echo "$out/$name.tar.gz"
+rm -f "$out/$name.profdata"
+[ -z "${5-}" ] || install -m 644 "$5" "$out/$name.profdata"
 
 command -v dpkg-deb >/dev/null || exit 0
 architecture=$(dpkg --print-architecture)

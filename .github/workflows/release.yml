@@ -46,8 +46,9 @@ jobs:
     needs: prepare
     uses: ./.github/workflows/ci.yml
 
-  upgrade:
-    needs: prepare
+  # The smoke tests, the oldest CPU and the upgrade, with the packaged binary.
+  packaged:
+    needs: [prepare, packages]
     runs-on: ubuntu-24.04
     container: rust:1.95.0-bookworm
     timeout-minutes: 180
@@ -58,6 +59,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           path: current
+      - uses: actions/download-artifact@v4
+        with:
+          name: release-packages
+      - run: dpkg-deb --extract holdfast_*.deb /packaged
       - if: needs.prepare.outputs.previous != ''
         uses: actions/download-artifact@v4
         with:
@@ -75,7 +80,7 @@ jobs:
           eval "$(make env)"
           cargo build --locked -p holdfast
           install -D "$CARGO_TARGET_DIR/debug/holdfast" /released/usr/bin/holdfast
-      - run: make tools-payments upgrade-test RELEASED=/released/usr/bin/holdfast
+      - run: make tools-payments test-package OF=/packaged/usr/bin/holdfast RELEASED=/released/usr/bin/holdfast
         working-directory: current
 
   packages:
@@ -83,9 +88,10 @@ jobs:
     runs-on: ubuntu-24.04
     # The binary needs the C library that it was linked against or a newer one, so it is built on Debian 12.
     container: rust:1.95.0-bookworm
-    # The builds take over 90 CPU minutes.
-    timeout-minutes: 180
+    # The program is built twice, with its training in between. With the simulator, that takes over two CPU hours.
+    timeout-minutes: 240
     steps:
+      - run: rustup component add llvm-tools
       - uses: actions/checkout@v4
       - run: make package CARGO_TARGET_DIR=target
       - run: tar -C target -czf "target/packages/holdfast-${GITHUB_REF_NAME#v}-manual.tar.gz" manual
@@ -122,7 +128,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [tests, upgrade, packages, image]
+    needs: [tests, packaged, packages, image]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

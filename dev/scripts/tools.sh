@@ -10,6 +10,8 @@
 #   models    Spin, and a C compiler for the verifiers that it generates
 #   manual    mdBook and Mermaid, for the manual's site
 #   screens   ImageMagick, for the README's picture
+#   pgo       the system's nats-server, and llvm-profdata for the LLVM of rustc
+#   emulator  cargo-nextest, and QEMU for the test on the oldest CPU
 #   bench     PostgreSQL, etcd, Valgrind and strace
 # Each long suite has the newest nats-server, cargo-nextest and the SMTP server, and:
 #   cluster   a server that speaks S3, strace and faketime
@@ -257,6 +259,26 @@ dependency_checker() {
     command -v cargo-deny >/dev/null || rust_program cargo-deny "$deny_version"
 }
 
+# Links an llvm-profdata that has the major version of rustc's LLVM, because the format of profiles changes between them.
+profile_merger() {
+    llvm=$(rustc -vV | sed -n 's/^LLVM version: \([0-9]*\).*/\1/p')
+    of_rustup="$(rustc --print target-libdir)/../bin/llvm-profdata"
+    link_merger() {
+        for merger in "$of_rustup" "llvm-profdata-$llvm" llvm-profdata "$tools/llvm-tools/bin/llvm-profdata"; do
+            "$merger" merge --version 2>/dev/null | grep -q "LLVM version $llvm\." || continue
+            ln -sf "$(command -v "$merger")" "$tools/llvm-profdata"
+            return
+        done
+        return 1
+    }
+    link_merger && return
+    apt-cache show "llvm-$llvm" >/dev/null 2>&1 && install "llvm-$llvm" && link_merger && return
+    from_conda llvm-tools "$llvm.*" && link_merger && return
+    echo "setup: llvm-profdata $llvm must be in PATH, or come from: rustup component add llvm-tools" >&2
+    echo "setup: with PGO=0, make builds a slower program without it" >&2
+    exit 1
+}
+
 # Installs Mermaid's small build, which is one file, with its licences.
 diagrams() {
     [ "$(cat "$tools/.mermaid" 2>/dev/null)" = "$mermaid_sha256" ] && return
@@ -339,7 +361,7 @@ is_for() {
 if is_for models; then
     command -v spin >/dev/null || needs spin
     command -v gcc >/dev/null || needs compiler
-elif ! is_for run check audit; then
+elif ! is_for run check audit pgo emulator; then
     python3 -c 'import ensurepip, venv, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null || needs python
 fi
 if is_for test cluster manuals; then
@@ -369,6 +391,8 @@ if is_for cluster; then
 fi
 if is_for manuals; then
     [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || needs balancer
+fi
+if is_for manuals emulator; then
     [ "$(uname -m)" != x86_64 ] || command -v qemu-x86_64 >/dev/null || needs emulator
 fi
 if is_for screens; then
@@ -383,7 +407,7 @@ if is_for bench && [ "$(uname -s)" = Linux ]; then
 fi
 # Succeeds if a program will be taken out of one of the system's packages.
 unpacks() {
-    is_for payments manuals bench || { is_for run test && ! has_broker && [ ! -x "$tools/system/nats-server" ]; }
+    is_for payments manuals bench || { is_for run test pgo && ! has_broker && [ ! -x "$tools/system/nats-server" ]; }
 }
 if [ -n "$missing" ]; then
     # shellcheck disable=SC2086
@@ -402,8 +426,9 @@ beside() {
 
 case $purpose in
     run) beside system_broker ;;
+    pgo) beside system_broker profile_merger ;;
     audit) beside dependency_checker ;;
-    check) beside test_runner ;;
+    check | emulator) beside test_runner ;;
     models | screens) ;;
     manual) beside site_generator diagrams ;;
     bench) beside etcd_server ;;

@@ -27,7 +27,7 @@ impl StartError {
     }
 }
 
-/// A running program. Dropping it kills it.
+/// A running program. Dropping it kills it, except while a build is trained: a killed process writes no profile.
 pub struct Guarded {
     /// The program, or its guard.
     child: Child,
@@ -130,8 +130,8 @@ impl Guarded {
     }
 
     /// Ends the program at once.
-    pub fn kill(self) {
-        drop(self);
+    pub fn kill(mut self) {
+        let _ = self.end();
     }
 
     pub fn ask_to_stop(&mut self) {
@@ -140,12 +140,16 @@ impl Guarded {
 
     /// Asks the program to stop, and blocks until it has.
     pub fn stop(mut self) -> io::Result<ExitStatus> {
+        self.wait_for_stop();
+        self.end()
+    }
+
+    fn wait_for_stop(&mut self) {
         self.ask_to_stop();
         let asked = Instant::now();
         while self.is_running() && asked.elapsed() < STOP_TIMEOUT {
             std::thread::sleep(POLL_INTERVAL);
         }
-        self.end()
     }
 
     fn end(&mut self) -> io::Result<ExitStatus> {
@@ -159,6 +163,9 @@ impl Guarded {
 
 impl Drop for Guarded {
     fn drop(&mut self) {
+        if std::env::var_os("LLVM_PROFILE_FILE").is_some() {
+            self.wait_for_stop();
+        }
         let _ = self.end();
     }
 }

@@ -19,7 +19,7 @@ fn run(command: &mut Command) -> String {
     text(&output.stdout)
 }
 
-/// Runs `make package` with files in `dir`, and returns the packages. A fake cargo gives it the program of the
+/// Runs `make package PGO=0` with files in `dir`, and returns the packages. A fake cargo gives it the program of the
 /// tests, and `true` as the simulator, because other builds would take many minutes.
 pub fn make_packages(dir: &Path) -> Vec<PathBuf> {
     let (programs, built) = (dir.join("programs"), dir.join("built"));
@@ -42,7 +42,7 @@ esac
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default());
     let mut make = Command::new("make");
     // The compiler's tools are not needed, so their target counts as made.
-    make.args(["--silent", "--old-file=setup-release", "--old-file=manual", "package"]);
+    make.args(["--silent", "--old-file=setup-release", "--old-file=manual", "package", "PGO=0"]);
     make.current_dir(deploy().join(".."));
     make.env("PATH", path).env("CARGO_TARGET_DIR", &built);
     // The best compression of this large program would take most of a test's time.

@@ -40,8 +40,13 @@ const PRICE_MINOR: u64 = 19_99;
 /// Maximum number of orders of one buyer that are read.
 const TICKETS_MAX: usize = 100_000;
 
-/// Returns the `holdfast` binary of this profile. Cargo builds it with the tests of the whole workspace.
+/// Returns the binary that is tested: the one that `HOLDFAST_TESTED` names, or else that of this profile.
 pub fn program() -> PathBuf {
+    std::env::var_os("HOLDFAST_TESTED").map_or_else(built_program, PathBuf::from)
+}
+
+/// Returns the `holdfast` binary of this profile. Cargo builds it with the tests of the whole workspace.
+fn built_program() -> PathBuf {
     let tests = std::env::current_exe().expect("the path of the test binary");
     let program = tests.ancestors().nth(2).expect("the profile's directory").join("holdfast");
     assert!(program.exists(), "{} is not built: run the tests with --workspace", program.display());
