@@ -6,10 +6,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::order::Order;
-use super::production::DAY_MS;
 use crate::id::UserId;
 use crate::storage::tagged::NoFields;
 
+const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The time between `pay_by_ms` and the end of the lock, for the banks and for staff.
 const GRACE_MS: u64 = 3 * DAY_MS;
 

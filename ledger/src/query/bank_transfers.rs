@@ -1,12 +1,12 @@
 //! Queries about bank transfers. Empty below version 11 of the cluster.
 
-use super::bookings::BookingRecord;
+use super::bookings::{BookingRecord, customer_lines};
 use super::pages::{Cursor, List, Page, id_at_end, step};
 use super::show_orders::NameSearch;
 use super::tickets::ticket_required;
 use super::{profile, show};
 use crate::entities::{BankAccount, BankOffer, CustomerLine, Order, Profile, Sale, Ticket, User};
-use crate::entry::bookings::{customer_lines, expected_sale};
+use crate::entry::bookings::booked_order::expected_sale;
 use crate::id::{OrderId, UserId};
 use crate::outcome::BankObstacle;
 use crate::state::State;

@@ -2,7 +2,8 @@
 
 use super::pages::{Cursor, List, Page, page_between};
 use crate::entities::{
-    Booking, Category, Customer, IssueMethod, Issuer, LineTerms, Order, Payment, Sale, Show, Ticket,
+    Booking, Category, Customer, CustomerLine, IssueMethod, Issuer, LineTerms, Order, Payment, Question, Sale, Show,
+    Ticket,
 };
 use crate::id::{OrderId, TicketId, UserId};
 use crate::state::State;
@@ -138,4 +139,32 @@ pub fn follow_moves<S: Read>(state: &State<S>, sale: &mut Sale) -> Result<(), St
         sale.zone = details.zone;
     }
     Ok(())
+}
+
+/// Returns the answers to the questions of these shows for the receipt, in the order of the questions. Without any, it
+/// returns the order's name if the document `uses_name`.
+pub(crate) fn customer_lines<'a, S: Read>(
+    state: &State<S>,
+    (id, order): (OrderId, &Order),
+    shows: impl IntoIterator<Item = &'a Show>,
+    uses_name: bool,
+) -> Result<Vec<CustomerLine>, StoreError> {
+    let mut asked: Vec<&Question> = Vec::new();
+    for question in shows.into_iter().flat_map(Show::stored_questions) {
+        if question.tagged.on_receipt.is_some() && asked.iter().all(|other| other.id != question.id) {
+            asked.push(question);
+        }
+    }
+    let mut lines = Vec::new();
+    if !asked.is_empty() {
+        let answers = state.answers(order.user, id)?;
+        lines.extend(asked.into_iter().filter_map(|question| {
+            let value = answers.get(&question.id, None)?.value.clone();
+            Some(CustomerLine { label: Some(question.label.clone()), value })
+        }));
+    }
+    if lines.is_empty() && uses_name {
+        lines.extend(state.buyer_name(order.user, id)?.map(|value| CustomerLine { label: None, value }));
+    }
+    Ok(lines)
 }

@@ -68,6 +68,7 @@ pub use bank_transfers::{
     PaymentRequest, account_to_pay, bank_offer_for_order, bank_transfer_of, bank_transfers, open_bank_transfers,
     payment_request,
 };
+pub(crate) use bookings::customer_lines;
 pub use bookings::{
     BookingRecord, booking_record, bookings_are_complete, bookings_of_order, bookings_of_seller, follow_moves, issuer,
     receipt_customer, receipt_record,

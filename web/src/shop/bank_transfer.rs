@@ -14,12 +14,12 @@ use super::shows::kinds::party_max;
 use crate::client::api::{encoded, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::Chrome;
+use crate::ui::downloads::pdf_of_documents;
 use crate::ui::form::Form;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::receipt::printed_request;
 use crate::ui::views::{OrderExt, SeatExt, Show};
 use crate::ui::visit::{Visit, go};
-use crate::wallet::my_tickets::pdf_of_documents;
 
 /// The query of a checkout that shows the form for a bank transfer.
 pub const CHOSEN: &str = "pay=transfer";

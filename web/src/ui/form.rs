@@ -194,7 +194,7 @@ impl FormState {
     }
 
     /// Fills in a field that is empty.
-    pub fn propose(&mut self, name: &str, value: &str) {
+    pub fn prefill(&mut self, name: &str, value: &str) {
         if self.is(name, "") {
             self.values.insert(0, (name.into(), value.into()));
         }

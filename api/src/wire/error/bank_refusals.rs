@@ -5,8 +5,6 @@ use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::ApiError;
-
 /// Why an order cannot be paid by bank transfer. `not_offered`: the show has no terms, or its organiser no account or
 /// permission. `too_late`: the show starts within five days. `other_tickets`: the order has a ticket of another show or
 /// from a resale. `share_used`: too many tickets of a category await a transfer. `unverified`: the buyer has no account
@@ -75,9 +73,4 @@ fn name_and_message(field: &BankField) -> (&'static str, &'static str) {
 
 pub(super) fn field(refusal: &BankRefusal) -> Option<&'static str> {
     if let BankRefusal::Invalid(field) = refusal { Some(name_and_message(field).0) } else { None }
-}
-
-pub(super) fn with_members(error: ApiError, obstacle: BankObstacle) -> ApiError {
-    let error = error.member("reason", &BankObstacleName::from(obstacle));
-    if let BankObstacle::ShareUsed { left } = obstacle { error.member("left", &left) } else { error }
 }

@@ -3,7 +3,9 @@
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::limits::ORGANISER_WEBHOOKS_MAX;
-use holdfast_ledger::outcome::{BankRefusal, Bound, Closed, DiscountRefusal, Field, PayoutRefusal, Refusal};
+use holdfast_ledger::outcome::{
+    BankObstacle, BankRefusal, Bound, Closed, DiscountRefusal, Field, PayoutRefusal, Refusal,
+};
 use http::StatusCode;
 
 use super::{ApiError, FieldError, NOT_AUTHORIZED, NOT_FOUND, show_refusals as shows};
@@ -297,7 +299,10 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         Refusal::Discount(DiscountRefusal::TotalTooSmall { minimum_minor, currency }) => {
             error.member("minimum", &Price::new(*minimum_minor, *currency)).member("currency", currency)
         }
-        Refusal::Bank(BankRefusal::NotAvailable(obstacle)) => super::bank_refusals::with_members(error, *obstacle),
+        Refusal::Bank(BankRefusal::NotAvailable(obstacle)) => {
+            let error = error.member("reason", &super::bank_refusals::BankObstacleName::from(*obstacle));
+            if let BankObstacle::ShareUsed { left } = obstacle { error.member("left", left) } else { error }
+        }
         Refusal::Room(refusal) => super::room_refusals::with_members(error, refusal),
         Refusal::Price(refusal) => super::price_refusals::with_members(error, refusal),
         Refusal::TicketNotFound { ticket }

@@ -7,50 +7,20 @@
 //! Stories: "a receipt keeps its customer", "staff correct a receipt".
 
 use crate::entities::{
-    Booking, BookingKind, BookingMethod, Customer, CustomerCorrection, CustomerFields, CustomerLine, Order, Question,
-    Show,
+    Booking, BookingKind, BookingMethod, Customer, CustomerCorrection, CustomerFields, CustomerLine, Order,
 };
 use crate::entry::Entry;
 use crate::id::{ID_BYTES, OrderId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::query;
-use crate::state::State;
 use crate::storage::keys;
-use crate::storage::store::{Read, StoreError, Write};
+use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
 
 /// Returns the sales that have a receipt.
 fn receipts(bookings: &[Booking]) -> impl Iterator<Item = &Booking> {
     bookings.iter().filter(|booking| booking.kind == BookingKind::Sale && booking.receipt.is_some())
-}
-
-/// Returns the answers to the questions of these shows for the receipt, in the order of the questions. Without any, it
-/// returns the order's name if the document `uses_name`.
-pub(crate) fn customer_lines<'a, S: Read>(
-    state: &State<S>,
-    (id, order): (OrderId, &Order),
-    shows: impl IntoIterator<Item = &'a Show>,
-    uses_name: bool,
-) -> Result<Vec<CustomerLine>, StoreError> {
-    let mut asked: Vec<&Question> = Vec::new();
-    for question in shows.into_iter().flat_map(Show::stored_questions) {
-        if question.tagged.on_receipt.is_some() && asked.iter().all(|other| other.id != question.id) {
-            asked.push(question);
-        }
-    }
-    let mut lines = Vec::new();
-    if !asked.is_empty() {
-        let answers = state.answers(order.user, id)?;
-        lines.extend(asked.into_iter().filter_map(|question| {
-            let value = answers.get(&question.id, None)?.value.clone();
-            Some(CustomerLine { label: Some(question.label.clone()), value })
-        }));
-    }
-    if lines.is_empty() && uses_name {
-        lines.extend(state.buyer_name(order.user, id)?.map(|value| CustomerLine { label: None, value }));
-    }
-    Ok(lines)
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -107,7 +77,12 @@ impl<S: Write> Entry<'_, S> {
         order.shows.iter().try_for_each(|show| self.show_required(*show).map(drop))?;
         let shows = order.shows.iter().filter_map(|show| self.cached.shows.peek(*show.as_bytes()));
         let uses_name = sale.method == BookingMethod::Invoice || order.bank_transfer().is_some();
-        customer_lines(self.state, (id, order), shows.filter(|show| show.organiser == Some(sale.seller)), uses_name)
+        query::customer_lines(
+            self.state,
+            (id, order),
+            shows.filter(|show| show.organiser == Some(sale.seller)),
+            uses_name,
+        )
     }
 
     /// Makes these lines the correction of a sale's receipt, and returns `false` if it shows them already.

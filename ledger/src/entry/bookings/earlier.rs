@@ -2,7 +2,8 @@
 //!
 //! The migration of refunds reaches every order. One that is refunded before that is booked by that command.
 
-use super::{BookedOrder, Posting};
+use super::Posting;
+use super::booked_order::BookedOrder;
 use crate::entities::{Order, RefundCause, Sale, SaleRefund};
 use crate::entry::Entry;
 use crate::id::{OrderId, TicketId};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::BookedOrder;
+use super::booked_order::BookedOrder;
 use crate::entities::{
     Booking, BookingKind, BookingLine, BookingMethod, MovementKind, Order, OrderRefund, RefundCause, RefundChannel,
     RefundReason, RefundStatus, TaxRate,

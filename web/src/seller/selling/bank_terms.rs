@@ -35,14 +35,14 @@ pub fn read(form: &Form) -> Result<Option<Value>, PageError> {
 
 /// Proposes terms in a form that has none, and returns the organiser's account. In a shop without cards, a full share
 /// would stop the sale, and a new event could sell nothing without the offer.
-pub async fn propose(visit: &Visit, form_state: &mut FormState, is_new: bool) -> OwnBankAccountView {
+pub async fn prefill(visit: &Visit, form_state: &mut FormState, is_new: bool) -> OwnBankAccountView {
     let account = bank_account::of_workplace(visit).await;
     if is_new && !visit.takes_cards() && account.permitted && form_state.is(DAYS, "") {
-        form_state.propose(OFFERED, "yes");
+        form_state.prefill(OFFERED, "yes");
     }
     let usual = BankTerms::default();
-    form_state.propose(DAYS, &usual.days_to_pay.to_string());
-    form_state.propose(PERCENT, &if visit.takes_cards() { usual.percent_max } else { 100 }.to_string());
+    form_state.prefill(DAYS, &usual.days_to_pay.to_string());
+    form_state.prefill(PERCENT, &if visit.takes_cards() { usual.percent_max } else { 100 }.to_string());
     account
 }
 

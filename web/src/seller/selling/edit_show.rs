@@ -48,7 +48,7 @@ impl EditPage {
         let asks_about_name = has_productions && (!show.is_draft() || (all_dates.others > 0 && !all_dates.is_ticked));
         all_dates.is_ticked |= sent.is_none() && visit.version.has_date_changes();
         let (chrome, alert) = (Chrome::new(visit, "sell"), String::new());
-        let bank_account = bank_terms::propose(visit, &mut form_state, false).await;
+        let bank_account = bank_terms::prefill(visit, &mut form_state, false).await;
         Ok(EditPage { chrome, show, form_state, alert, all_dates, bank_account, has_productions, asks_about_name })
     }
 }

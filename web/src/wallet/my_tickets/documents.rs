@@ -2,27 +2,24 @@
 
 use askama::Template;
 use axum::extract::{Path, Query};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use holdfast_api::model::bookings::ReceiptView;
 use holdfast_language::t;
-use holdfast_printing::receipt::{self, Receipt};
-use http::{Uri, header};
+use holdfast_printing::receipt::Receipt;
+use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::files::{PRINTING, attachment};
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::own_order::own_order;
 use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::downloads::pdf_of_documents;
 use crate::ui::form::Form;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::order_number;
 use crate::ui::views::receipt::printed;
 use crate::ui::visit::{Visit, go};
-
-/// A PDF with more lines is made among the large files, so that no buyer waits behind it.
-const SMALL_LINES_MAX: usize = 40;
 
 #[derive(Template)]
 #[template(path = "receipts.html")]
@@ -107,18 +104,4 @@ pub async fn pdf(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Respo
         _ => format!("Receipts-{}.pdf", order_number(&id)),
     };
     pdf_of_documents(&visit, &name, documents).await
-}
-
-/// Responds with one PDF of these documents.
-pub async fn pdf_of_documents(visit: &Visit, name: &str, documents: Vec<Receipt>) -> Result<Response, PageError> {
-    let lines: usize = documents.iter().map(|document| document.lines.len()).sum();
-    let workers = if lines <= SMALL_LINES_MAX { &*PRINTING } else { &visit.pages.app.file_workers };
-    let print = move || {
-        receipt::pdf(&documents).map_err(|error| {
-            tracing::error!(%error, "a receipt could not be printed");
-            PageError::ours()
-        })
-    };
-    let file = workers.run(visit.buyer()?.id.parse().ok(), print).await.map_err(|error| PageError::from(&error))??;
-    attachment(([(header::CONTENT_TYPE, holdfast_printing::pdf::CONTENT_TYPE)], file).into_response(), name)
 }

@@ -1,18 +1,15 @@
 //! The files of a visitor's tickets: the PDF, the calendar file, and one HTML file that needs no network.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
 use askama::Template;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
-use holdfast_api::app::fair_share::Work;
-use holdfast_api::app::worker_pool::{PoolLimits, WorkerPool};
 use holdfast_api::for_pages::CalendarKey;
 use holdfast_intake::display::ShowNotes;
 use holdfast_language::Locale;
 use holdfast_printing::{calendar, pdf};
-use http::{HeaderValue, header};
+use http::header;
 
 use super::shows::Shows;
 use super::wallet::Wallet;
@@ -20,6 +17,7 @@ use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::calendar::calendar_file;
 use crate::ui::chrome::ok;
+use crate::ui::downloads::{PRINTING, attachment};
 use crate::ui::held::{Held, HeldExt};
 use crate::ui::money::AmountExt;
 use crate::ui::views::{SeatExt, Show, Ticket, order_number};
@@ -27,12 +25,6 @@ use crate::ui::visit::Visit;
 
 /// A PDF with more pages is made among the large files, so that no buyer waits behind it.
 const SMALL_PAGES_MAX: usize = 20;
-
-/// A small PDF takes milliseconds, so it does not wait behind an import. One runs at a time, which leaves buyers a core.
-pub(super) static PRINTING: LazyLock<WorkerPool> = LazyLock::new(|| {
-    let full = "64 PDFs are being made or waiting, which is this node's limit";
-    WorkerPool::new(PoolLimits { running_max: 1, queued_max: 64, queued_per_user_max: 2, work: Work::Requests, full })
-});
 
 /// Returns the visitor's tickets that `id` names and that have a code. There is at least one.
 async fn named(visit: &Visit, id: &str) -> Result<Vec<Held>, PageError> {
@@ -44,12 +36,6 @@ async fn named(visit: &Visit, id: &str) -> Result<Vec<Held>, PageError> {
 async fn of_order(visit: &Visit, id: &str) -> Result<Vec<Held>, PageError> {
     visit.buyer()?;
     read_or_stale(&visit.api, &format!("/api/orders/{}/tickets", encoded(id)), &[]).await?.json()
-}
-
-pub(super) fn attachment(mut response: Response, name: &str) -> Result<Response, PageError> {
-    let name = HeaderValue::try_from(format!("attachment; filename=\"{name}\"")).map_err(|_| PageError::no_page())?;
-    response.headers_mut().insert(header::CONTENT_DISPOSITION, name);
-    Ok(response)
 }
 
 /// `GET /my/tickets/{id}/tickets.pdf`

@@ -14,7 +14,6 @@ use axum::Router;
 use axum::routing::get;
 use http::header;
 
-pub use self::documents::pdf_of_documents;
 pub use self::files::pdf_of;
 use crate::ui::routes::{Load, PageRoutes};
 

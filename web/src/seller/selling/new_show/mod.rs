@@ -77,7 +77,7 @@ struct NewPage {
 
 impl NewPage {
     async fn new(visit: &Visit, mut form_state: FormState, like: Option<Show>) -> NewPage {
-        let bank_account = bank_terms::propose(visit, &mut form_state, like.is_none()).await;
+        let bank_account = bank_terms::prefill(visit, &mut form_state, like.is_none()).await;
         let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
         let (has_productions, asks_about_name, key) = (visit.version.has_productions(), false, fresh_key());
         NewPage {
