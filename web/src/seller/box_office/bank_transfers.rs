@@ -15,7 +15,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::order::{Ids, path, settled};
-use super::read_show;
+use super::shows::read_show;
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
 use crate::seller::organiser::bank_account;

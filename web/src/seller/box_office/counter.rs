@@ -11,9 +11,10 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
+use super::bank_transfers;
 use super::choice::{self, Offer};
 use super::proposal::{self, Proposed};
-use super::{bank_transfers, read_show};
+use super::shows::read_show;
 
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;

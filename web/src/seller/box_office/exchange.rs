@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::choice::chosen_seats;
 use super::order::{Ids, path};
-use super::read_show;
+use super::shows::read_show;
 use crate::client::error::PageError;
 use crate::seller::selling::all_dates::coming_dates;
 use crate::shop::shows::map::SeatMap;

@@ -8,13 +8,11 @@ mod import;
 mod order;
 mod orders;
 mod proposal;
+mod shows;
 mod totals;
 
 pub use self::import::earlier_imports;
-use crate::client::error::PageError;
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::Show;
-use crate::ui::visit::Visit;
 
 pub fn routes() -> PageRoutes {
     PageRoutes::default()
@@ -48,22 +46,4 @@ pub fn routes() -> PageRoutes {
         .form("/sell/shows/{id}/orders/{order}", "/request-to", Load::Exempt, bank_transfers::correct_email)
         .form("/sell/shows/{id}/orders/{order}", "/release", Load::Exempt, bank_transfers::release)
         .form("/sell/shows/{id}/orders/{order}", "/received", Load::Exempt, bank_transfers::record_money)
-}
-
-async fn read_show(visit: &Visit, id: &str) -> Result<Show, PageError> {
-    visit.signed_in()?;
-    let show = Show::read(&visit.api, id).await?;
-    visit.work_for(show.organiser_id.as_deref().unwrap_or_default());
-    Ok(show)
-}
-
-/// The number of shows that are read at the same time, so that they share the leader's confirmation.
-const SHOWS_AT_ONCE: usize = 25;
-
-/// Returns the organiser's published shows, the coming ones first, and whether those are all.
-async fn published(visit: &Visit, with_past: bool) -> Result<(Vec<Show>, bool), PageError> {
-    visit.signed_in()?;
-    let (mut shows, is_whole) = super::selling::listed::own_shows(visit, with_past).await?;
-    shows.retain(|show| show.is_organised() && !show.is_draft());
-    Ok((shows, is_whole))
 }

@@ -10,7 +10,7 @@ use holdfast_ledger::money::Currency;
 use http::Uri;
 use serde_json::json;
 
-use super::read_show;
+use super::shows::read_show;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::back_office;

@@ -7,8 +7,7 @@ use futures_util::future::try_join_all;
 use http::Uri;
 use serde::Deserialize;
 
-use super::read_show;
-use super::{SHOWS_AT_ONCE, published};
+use super::shows::{SHOWS_AT_ONCE, published, read_show};
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};

@@ -13,8 +13,7 @@ use holdfast_intake::moment::{self, Expected, Zone};
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 
-use super::read_show;
-use super::{SHOWS_AT_ONCE, published};
+use super::shows::{SHOWS_AT_ONCE, published, read_show};
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::back_office;

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
 use self::reading::{ImportForm, Reading, barcode_answer};
-use super::read_show;
+use super::shows::read_show;
 use crate::client::error::PageError;
 use crate::seller::import::off_thread;
 use crate::ui::back_office;
