@@ -281,6 +281,8 @@ async fn a_silent_server_does_not_hold_up_the_end() {
     running.publish(&locked()).await;
     let accepted = tokio::time::timeout(TIMEOUT, listener.accept()).await;
     let _connection = accepted.expect("the mail is tried").expect("a connection");
+    // Nothing more is in transit, so the grace period need not pass in real time.
+    tokio::time::pause();
     running.end().await;
 }
 

@@ -109,6 +109,12 @@ fn now(mut event: Event) -> Event {
     event
 }
 
+/// Moves the clock, which otherwise runs in real time, to the service's next poll. No post may be in transit.
+async fn skip_to_next_poll() {
+    tokio::time::advance(Duration::from_secs(5)).await;
+    tokio::time::sleep(Duration::from_millis(20)).await;
+}
+
 #[tokio::test(start_paused = true)]
 async fn endpoints_get_their_events_signed() {
     let (receiver, url) = Receiver::start(&[]).await;
@@ -159,11 +165,15 @@ async fn a_410_disables_the_webhook_and_its_events_wait() {
     running.publish(&Event { seq: 2, ..now(refunded()) }).await;
     let lists = || routes.asked().iter().filter(|asked| *asked == LIST).count();
     let before = lists();
+    for _ in 0..3 {
+        skip_to_next_poll().await;
+    }
     until("the list is read", async || lists() > before + 1).await;
-    tokio::time::sleep(Duration::from_secs(3)).await;
+    tokio::time::sleep(Duration::from_millis(500)).await;
     assert_eq!(receiver.got().len(), 1, "nothing is posted after a 410, before the list is read and later");
 
     routes.set(LIST, 200, listed(&url, &[], json!({ "disabled": false })));
+    skip_to_next_poll().await;
     until("both events are taken", async || receiver.got().len() >= 3).await;
     running.end().await;
     let mut ids: Vec<String> = receiver.got().iter().skip(1).map(Got::id).collect();
@@ -203,8 +213,12 @@ async fn a_410_to_one_copy_stops_the_posts_of_all_copies() {
 async fn a_webhook_that_is_enabled_again_at_once_gets_its_event() {
     let (receiver, url) = Receiver::start(&[410]).await;
     let (routes, mut running) = started(&url, &[], true).await;
-    routes.set(format!("POST /api/services/webhooks/{}/disable", id(8)), 200, json!({}));
+    let disable = format!("POST /api/services/webhooks/{}/disable", id(8));
+    routes.set(disable.clone(), 200, json!({}));
     running.publish(&now(locked())).await;
+    until("it is disabled", async || routes.asked().contains(&disable)).await;
+    skip_to_next_poll().await;
+    skip_to_next_poll().await;
     until("the event is taken", async || receiver.got().len() >= 2).await;
     running.end().await;
     assert_eq!(receiver.got().iter().map(Got::id).collect::<Vec<_>>(), ["c1:0:1"; 2]);
@@ -218,6 +232,7 @@ async fn posts_have_a_signature_by_each_secret_that_counts() {
     running.publish(&now(locked())).await;
     until("the first post", async || receiver.got().len() == 1).await;
     routes.set("GET /api/services/webhooks", 200, listed(&url, &[], json!({ "secrets": [NEW, SECRET] })));
+    skip_to_next_poll().await;
     let mut seq = 1;
     while receiver.got().last().is_some_and(|got| got.signatures().len() < 2) {
         seq += 1;
@@ -269,7 +284,11 @@ async fn the_reason_for_a_rejected_address_is_its_last_answer() {
     let (receiver, url) = Receiver::start(&[]).await;
     let (_, mut running) = started(&url, &[], false).await;
     running.publish(&now(locked())).await;
-    until("the answer is stored", async || !running.broker.messages(ANSWERS).is_empty()).await;
+    let is_stored = async || {
+        skip_to_next_poll().await;
+        !running.broker.messages(ANSWERS).is_empty()
+    };
+    until("the answer is stored", is_stored).await;
     let stored = running.broker.messages(ANSWERS);
     let responses: Value = serde_json::from_slice(&stored[0].message.body).expect("JSON");
     let response = &responses[id(8).to_string()];
@@ -359,8 +378,11 @@ async fn an_organisers_private_address_is_never_connected_to() {
         running.publish(&now(confirmed())).await;
         let is_recorded =
             |stored: &Stored| String::from_utf8_lossy(&stored.message.body).contains("not a public address");
-        until("the attempt is recorded", async || running.broker.messages("WEBHOOK_ANSWERS").iter().any(is_recorded))
-            .await;
+        let is_stored = async || {
+            skip_to_next_poll().await;
+            running.broker.messages("WEBHOOK_ANSWERS").iter().any(is_recorded)
+        };
+        until("the attempt is recorded", is_stored).await;
         running.end().await;
     }
     assert!(receiver.got().is_empty());
