@@ -60,6 +60,10 @@ impl<S: Read> Scan<'_, S> {
                 self.index(Table::RepaymentsDue, &keys::pair(show.0, id.0), &())?;
             }
         }
+        let is_owed = order.bank_money_due() > 0 || refunds.iter().any(|(_, it)| it.status != RefundStatus::Done);
+        if let Some(transfer) = order.bank_transfer().filter(|_| is_owed) {
+            self.index(Table::BankTransfersOpen, &keys::pair(transfer.organiser.0, id.0), &())?;
+        }
         let Some(issued) = order.issued else { return Ok(()) };
         let account = self.state.refund_book(id, order)?.account(order.total_minor());
         let is_outside = order.is_sold()

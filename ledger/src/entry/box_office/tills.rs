@@ -59,7 +59,8 @@ impl<S: Write> Entry<'_, S> {
         self.list_repayments(id, order, &book.refunds)
     }
 
-    /// Lists an issued order or a bank transfer under each show for whose tickets it is owed money.
+    /// Lists an issued order or a bank transfer under each show for whose tickets it is owed money, and a bank transfer
+    /// also under its organiser.
     pub fn list_repayments(
         &mut self,
         id: OrderId,
@@ -70,6 +71,10 @@ impl<S: Write> Entry<'_, S> {
             let is_due = order.bank_money_due() > 0
                 || refunds.iter().any(|(_, it)| it.status == RefundStatus::Owed && it.concerns(*show));
             self.state.set_mark(Table::RepaymentsDue, &keys::pair(show.0, id.0), is_due)?;
+        }
+        if let Some(transfer) = order.bank_transfer().filter(|_| !order.awaits_bank_transfer()) {
+            let is_due = transfer.due_minor > 0 || refunds.iter().any(|(_, it)| it.status == RefundStatus::Owed);
+            self.state.set_mark(Table::BankTransfersOpen, &keys::pair(transfer.organiser.0, id.0), is_due)?;
         }
         Ok(())
     }

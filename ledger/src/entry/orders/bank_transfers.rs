@@ -23,12 +23,13 @@ impl From<BankRefusal> for Stop {
     }
 }
 
-/// Returns the index rows that follow from an order's bank transfer.
+/// Returns the index rows that follow from an order's bank transfer. `list_repayments` keeps that of an order which is owed
+/// money.
 pub(crate) fn index_rows(id: OrderId, order: &Order) -> IndexRows {
     let Some(transfer) = order.bank_transfer() else { return Vec::new() };
     let key = keys::pair(transfer.organiser.0, id.0).to_vec();
     let mut rows = vec![(Table::BankTransfers, key.clone())];
-    if order.awaits_bank_transfer() || transfer.due_minor > 0 {
+    if order.awaits_bank_transfer() {
         rows.push((Table::BankTransfersOpen, key));
     }
     if order.awaits_bank_transfer() && !transfer.is_reminded {
