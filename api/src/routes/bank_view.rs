@@ -12,6 +12,7 @@ use super::receipts::{amounts, customer_lines, rates};
 use crate::app::Ledger;
 use crate::model::bank_transfers::{BankAccountView, BankTransferView, PaymentRequestView};
 use crate::model::bookings::BookingLineView;
+use crate::model::days::DaysView;
 
 impl From<BankAccount> for BankAccountView {
     fn from(BankAccount { holder, iban, note }: BankAccount) -> BankAccountView {
@@ -40,9 +41,15 @@ impl PaymentRequestView {
         let found = query::payment_request(state, id, order)?.zip(BankTransferView::of(id, order));
         let Some((PaymentRequest { record, seller, customer }, transfer)) = found else { return Ok(None) };
         let [net, tax, gross] = amounts(record.booking.gross_minor(), record.booking.tax_minor(), order.currency);
+        let rates = rates(&record.booking);
+        let requested_at = rfc3339(record.booking.booked_ms);
+        let mut lines = BookingLineView::all_of(record);
+        for line in &mut lines {
+            line.seat.admits = query::ticket(state, line.ticket_id)?.as_ref().map(DaysView::of).unwrap_or_default();
+        }
         Ok(Some(PaymentRequestView {
             order_id: id,
-            requested_at: rfc3339(record.booking.booked_ms),
+            requested_at,
             expires_at: rfc3339(order.deadline_ms),
             bank_transfer: BankTransferView {
                 account: query::account_to_pay(state, order)?.map(Into::into),
@@ -54,8 +61,8 @@ impl PaymentRequestView {
             net,
             tax,
             gross,
-            rates: rates(&record.booking),
-            lines: BookingLineView::all_of(record),
+            rates,
+            lines,
         }))
     }
 }

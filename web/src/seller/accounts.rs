@@ -138,7 +138,7 @@ fn method_label(method: MethodView) -> &'static str {
         MethodView::Card => "Card, online",
         MethodView::Cash => "Cash",
         MethodView::Terminal => "Card terminal",
-        MethodView::External => "Your own payment provider",
+        MethodView::External => "Bank transfer, or your own payment provider",
         MethodView::Invoice => "Invoice",
         MethodView::Complimentary => "Complimentary",
         MethodView::Free => "Free",

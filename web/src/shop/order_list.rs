@@ -63,8 +63,11 @@ fn part(order: &Order) -> Part {
     }
 }
 
-/// Returns whether the last event of an order is over. A ticket without a date has none.
+/// Returns whether the last event of an order is over, or all are cancelled. A ticket without a date has none.
 fn has_passed(order: &Order) -> bool {
+    if order.is_for_cancelled_shows() {
+        return true;
+    }
     let starts_ms: Option<Vec<u64>> = order.tickets.iter().map(|line| line.seat.starts_ms()).collect();
     let last_ms = starts_ms.and_then(|starts_ms| starts_ms.into_iter().max());
     let now_ms = order.server_time.ms().unwrap_or_default();

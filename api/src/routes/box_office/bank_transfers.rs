@@ -1,9 +1,12 @@
 //! Orders that are paid by bank transfer: the request, the staff's search, and money that buys nothing. Requires cluster
 //! version 11.
 
+use std::collections::BTreeSet;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::bank_reference::orders_in;
+use holdfast_events::order_number::order_number;
 use holdfast_ledger::command::{BankRequest, Command, Service};
 use holdfast_ledger::entities::{Order, Permission};
 use holdfast_ledger::id::{OrderId, UserId};
@@ -40,9 +43,6 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id};
 use crate::wire::headers::json;
 use crate::wire::shapes::{Amount, IdempotencyParam, Problem, Time};
-
-/// The longest line of a statement that is searched, in characters.
-const STATEMENT_CHARS_MAX: usize = 1_000;
 
 /// The request for a bank transfer. The body may be omitted.
 #[derive(Deserialize, ToSchema)]
@@ -190,10 +190,18 @@ pub struct BankTransfersQuery {
     open: Option<bool>,
 }
 
-/// Returns an organiser's bank transfers whose references are in a text, or whose number it is.
+/// Returns an organiser's bank transfers whose references are in a text, or else whose numbers are.
 fn named(state: &Ledger, organiser: UserId, typed: &str) -> Result<Vec<(OrderId, Order)>, StoreError> {
+    let mut ids = BTreeSet::from_iter(orders_in(typed));
+    if ids.is_empty() {
+        // Among other words, only a whole number counts, because any amount would pass for a shortened one.
+        let whole =
+            |word: &str| named_order(word).filter(|id| order_number(&id.to_string()).eq_ignore_ascii_case(word));
+        let words = typed.split(|it: char| !it.is_ascii_alphanumeric() && it != '-');
+        ids.extend(words.filter_map(whole).chain(named_order(typed)));
+    }
     let mut found = Vec::new();
-    for id in orders_in(typed).into_iter().chain(named_order(typed)) {
+    for id in ids {
         found.extend(query::bank_transfer_of(state, organiser, id)?.map(|order| (id, order)));
     }
     Ok(found)
@@ -215,7 +223,6 @@ pub async fn bank_transfers(
     let typed = asked.q.as_deref().unwrap_or_default().trim();
     let only_open = asked.open == Some(true);
     let mut errors = FieldErrors::default();
-    errors.check_length(typed, "q", STATEMENT_CHARS_MAX);
     if only_open && !typed.is_empty() {
         errors.add("open", "ambiguous", "Give open without q");
     }

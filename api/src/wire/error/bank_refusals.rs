@@ -7,7 +7,7 @@ use utoipa::ToSchema;
 
 /// Why an order cannot be paid by bank transfer. `not_offered`: the show has no terms, or its organiser no account or
 /// permission. `too_late`: the show starts within five days. `other_tickets`: the order has a ticket of another show or
-/// from a resale. `share_used`: too many tickets of a category await a transfer. `unverified`: the buyer has no account
+/// from a resale. `share_used`: too many tickets of a category would await a transfer. `unverified`: the buyer has no account
 /// with a confirmed address.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BankObstacle)]
@@ -55,7 +55,9 @@ fn obstacle_message(obstacle: &BankObstacle) -> &'static str {
         BankObstacle::TooLate => "The show starts too soon for a bank transfer",
         BankObstacle::WaitingRoom => "A bank transfer is not possible while the show has a waiting room",
         BankObstacle::OtherTickets => "A bank transfer pays only for one show, and for no ticket from a resale",
-        BankObstacle::ShareUsed { .. } => "Too many of these tickets wait for a bank transfer already",
+        BankObstacle::ShareUsed { .. } => {
+            "The order would exceed the share of tickets that may wait for a bank transfer"
+        }
         BankObstacle::Unverified => "A bank transfer needs an account with a confirmed email address",
     }
 }

@@ -5,7 +5,7 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_api::model::bank_transfers::OwnBankAccountView;
-use holdfast_events::bank_reference::orders_in;
+use holdfast_events::bank_reference::{orders_in, reference};
 use holdfast_intake::moment;
 use holdfast_intake::price::{self, Expected, Price};
 use holdfast_language::Locale;
@@ -27,8 +27,10 @@ use crate::ui::visit::{Visit, go};
 use crate::ui::{back_office, money, time_field};
 
 const ROWS: &str = "50";
+/// The longest line of a statement that is searched, in characters.
+const LINE_CHARS_MAX: usize = 1_000;
 /// The longest search that the API takes, in characters.
-const SEARCH_CHARS_MAX: usize = 1_000;
+const SEARCH_CHARS_MAX: usize = 300;
 /// The value of the counter's button.
 pub const METHOD: &str = "bank_transfer";
 /// The field with the amount on the statement. The script of the counter would fill in one that is named `total`.
@@ -62,6 +64,13 @@ struct Search {
     cursor: String,
 }
 
+/// Returns a line of a statement within the length of the API's searches: its references if it has any, or its beginning.
+fn shortened(line: &str) -> String {
+    let references = Vec::from_iter(orders_in(line).into_iter().map(reference)).join(" ");
+    let search = if references.is_empty() { line } else { &references };
+    search.chars().take(SEARCH_CHARS_MAX).collect()
+}
+
 /// `GET /sell/bank-transfers`
 pub async fn find(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
@@ -69,9 +78,9 @@ pub async fn find(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         return Err(PageError::no_page());
     }
     let Query(Search { q, all, cursor }) = Query::try_from_uri(&uri).unwrap_or_default();
-    let search: String = q.trim().chars().take(SEARCH_CHARS_MAX).collect();
+    let search: String = q.trim().chars().take(LINE_CHARS_MAX).collect();
     let open = if search.is_empty() && all.is_empty() { "true" } else { "" };
-    let asked = query(&[("q", &search), ("open", open), ("cursor", &cursor), ("limit", ROWS)]);
+    let asked = query(&[("q", &shortened(&search)), ("open", open), ("cursor", &cursor), ("limit", ROWS)]);
     let response = visit.api.get(format!("/api/organisers/me/bank-transfers{asked}")).send().await?;
     let next = response.next_cursor().map(|cursor| query(&[("q", &search), ("all", &all), ("cursor", &cursor)]));
     ok(&TransfersPage {

@@ -121,6 +121,8 @@ pub trait OrderExt {
     /// Returns whether the order is paid, and its tickets are the buyer's.
     fn is_complete(&self) -> bool;
     fn is_refunded(&self) -> bool;
+    /// Returns whether the shows of all its tickets are cancelled.
+    fn is_for_cancelled_shows(&self) -> bool;
     /// Returns whether a declined payment ended it.
     fn is_declined(&self) -> bool;
     /// Returns whether the lock is live, and its buyer is still at the checkout.
@@ -251,6 +253,10 @@ impl OrderExt for Order {
         self.status == OrderStatus::Refunded || self.charged_back
     }
 
+    fn is_for_cancelled_shows(&self) -> bool {
+        self.tickets.iter().all(|line| line.show_cancelled)
+    }
+
     fn is_declined(&self) -> bool {
         self.reason == Some(CancelReason::PaymentFailed)
     }
@@ -302,6 +308,7 @@ impl OrderExt for Order {
                 Some(CancelReason::Buyer) => t!("order-cancelled-by-you"),
                 Some(CancelReason::Expired) => t!("ran-out"),
                 Some(CancelReason::PaymentFailed) => t!("payment-declined"),
+                Some(CancelReason::Withdrawn) if self.is_for_cancelled_shows() => t!("order-this-event-is-cancelled"),
                 Some(CancelReason::Withdrawn) => t!("order-ticket-taken-off-sale"),
                 Some(CancelReason::Operator) if self.bank_transfer.is_some() => t!("order-cancelled"),
                 Some(CancelReason::Operator) => t!("order-released-by-an-operator"),

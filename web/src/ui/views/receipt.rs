@@ -44,10 +44,11 @@ fn sale(
 ) -> Receipt {
     let shown = |amount: &Amount| amount.shown(currency.code());
     let line = |line: &BookingLineView| {
-        let starts = line.seat.starts().map(|starts| starts.text).unwrap_or_default();
+        let starts = line.seat.when().map(|when| when.text).unwrap_or_default();
+        let add_on = if line.seat.admits.is_add_on() { t!("add-on-no-admission") } else { "" };
         let resale = if line.resale { t!("resale") } else { "" };
         let discount = line.discount.as_ref().map(|name| t!("discount-name", name)).unwrap_or_default();
-        let details = [starts, line.seat.details_beside(&line.title), resale.into(), discount];
+        let details = [starts, line.seat.details_beside(&line.title), add_on.into(), resale.into(), discount];
         let details: Vec<String> = details.into_iter().filter(|part| !part.is_empty()).collect();
         let (title, details) = (line.title.clone(), details.join(" · "));
         Line { title, details, rate: percent(&line.tax_rate), gross: shown(&line.gross) }

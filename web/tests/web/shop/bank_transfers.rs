@@ -166,7 +166,7 @@ async fn a_shop_without_cards_names_each_obstacle_and_sells_up_to_the_door() {
     let outdated = other.get(&too_many).await;
     buyer.submit(&order, &format!("{order}/bank-transfer"), &[("payer", "Ada")]).await.is(303);
     let rejected = other.answer(outdated, &format!("{too_many}/bank-transfer"), &[("payer", "Bob")]).await;
-    rejected.is(409).has("Too many of these tickets wait").has("ask the organiser");
+    rejected.is(409).has("this order would exceed it").has("ask the organiser");
 
     club.show.send("PATCH", "", json!({"startsAt": tonight()})).await.is(200);
     other.get(&club.page()).await.has("starts too soon for a bank transfer");
@@ -227,6 +227,10 @@ async fn staff_find_a_statement_line_and_confirm_only_its_total() {
     let find = async |line: &str| club.owner.get(&format!("/sell/bank-transfers?q={line}")).await.is(200);
     find("").await.has(&order);
     find(&format!("SEPA+SVWZ{}EREF", reference.to_lowercase())).await.has(&order).has("Lovelace Ltd");
+    find(&format!("{}{reference}", "Miete+".repeat(80))).await.has(&order);
+    find(&"Miete+".repeat(80)).await.has_not(&order);
+    let number = holdfast_events::order_number::order_number(view["id"].as_str().unwrap());
+    find(&format!("Bestellung+{number},+40+Euro")).await.has(&order);
     find(&format!("{reference}7").replacen("RF", "RF9", 1)).await.has("may have mistyped it");
     find("RF2300F3K9").await.has("restored from a backup. Ask the payer");
 
@@ -241,6 +245,33 @@ async fn staff_find_a_statement_line_and_confirm_only_its_total() {
     buyer.get(&order).await.has("id=\"paid\"").has("<dd>Bank transfer</dd>").has_not(IBAN);
     buyer.get(&format!("{order}/receipts")).await.has("Method: <bdi>Bank transfer");
     find("").await.has_not(&order);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_confirmed_transfer_of_a_cancelled_show_is_listed_until_it_is_repaid() {
+    let mut club = Club::open(false, 100).await;
+    let (buyer, order) = club.waiting().await;
+    club.press(&order, "confirm", &[("arrived", "40")]).await.is(303);
+    club.owner.get(&format!("/sell{}/cancel", club.page())).await.is(200).has("€40.00").has_not("Refunds to cards");
+    assert!(club.show.send("POST", "/cancel", json!({})).await.status < 300);
+    tokio::time::sleep(Duration::from_secs(5)).await;
+    club.owner.get("/sell/bank-transfers").await.has(&order).has("To repay");
+    buyer.get("/orders").await.has(&order).has_not("Upcoming");
+    club.press(&order, "repaid", &[]).await.is(303);
+    club.owner.get("/sell/bank-transfers").await.has_not(&order);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_payment_request_names_the_day_of_a_day_ticket() {
+    let mut club = Club::open(true, 100).await;
+    let times = json!({"startsAt": "2099-01-01T19:00", "endsAt": "2099-01-03T22:00"});
+    club.show.send("PATCH", "", times).await.is(200);
+    let day = club.show.category(json!({"name": "Day", "price": 20, "capacity": 8, "days": [2]})).await;
+    let hold = json!({"categoryId": day, "quantity": 1, "hold": true, "name": "Hill", "email": "a@hill.example"});
+    let order = format!("/orders/{}", club.show.send("POST", "/issue", hold).await.is(201).id());
+    club.show.organiser.post(&format!("/api{order}/bank-transfer"), json!({})).await.is(200);
+    let pdf = pdf_text(&club.owner.file(&format!("/sell{}{order}/payment-request.pdf", club.page())).await);
+    assert!(pdf.contains("Fri 2 Jan") && !pdf.contains("1 Jan 2099"), "{pdf}");
 }
 
 #[tokio::test(start_paused = true)]
