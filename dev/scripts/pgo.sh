@@ -14,6 +14,9 @@ profile="$out/holdfast.profdata"
 host=$(rustc -vV | sed -n 's/^host: //p')
 # The training must run these functions: a node's, and one of each service's. A process that is killed writes no profile.
 required=(holdfast_raft holdfast_ledger holdfast_web 'holdfast_services.*payments' 'holdfast_services.*notifications')
+# Our build of RocksDB lacks the parts that only unused code refers to, and rustc keeps that code in an instrumented program.
+link=()
+[[ $host != *linux* ]] || link=(-Clink-arg=-Wl,--gc-sections)
 
 # build FLAG FILE: compiles the program and its libraries with a flag of rustc, and copies it to FILE.
 build() {
@@ -21,7 +24,7 @@ build() {
     read -ra flags <<<"${RUSTFLAGS-}"
     # This form of the flags allows a space in a path. With --target, build scripts and macros do not get them.
     CARGO_ENCODED_RUSTFLAGS=$(IFS=$'\x1f' && flags+=("$1") && echo "${flags[*]}") \
-        cargo build --release --locked -p holdfast --target "$host" --target-dir "$out/target"
+        cargo rustc --release --locked -p holdfast --bin holdfast --target "$host" --target-dir "$out/target" -- "${link[@]}"
     cp --remove-destination "$out/target/$host/release/holdfast" "$2"
 }
 
