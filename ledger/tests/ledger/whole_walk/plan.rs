@@ -91,6 +91,9 @@ impl Plan {
 
         let mut names = vec![steps::SALE.name];
         names.extend((0..3 + dice.below(4)).map(|_| TOPICS[1 + dice.below(TOPICS.len() - 1)].name));
+        if names.contains(&steps::BANK_TRANSFERS.name) {
+            names.push(dice.any(steps::BESIDE_BANK_TRANSFERS));
+        }
         if !Feature::Shows.enabled(version) {
             names.push(steps::LOOSE_TICKETS.name);
         }

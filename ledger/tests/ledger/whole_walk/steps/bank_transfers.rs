@@ -54,6 +54,12 @@ pub const BANK_TRANSFERS: Topic = Topic {
             let confirmation = Box::new(Confirmation { show, order, method, name: none(), email: None });
             Some((staff, ConfirmHold { confirmation, tagged: IssueFields { total, ..none() } }))
         }),
+        step("ConfirmHold", 8, |w| {
+            let (staff, show, order, _) = at_counter(w, |it| it.awaits_bank_transfer() && meets_another_topic(w, it))?;
+            let method = IssueMethod::External;
+            let confirmation = Box::new(Confirmation { show, order, method, name: none(), email: None });
+            Some((staff, ConfirmHold { confirmation, tagged: none() }))
+        }),
         step("Tick", 2, |w| {
             let (_, order) = w.order(Order::awaits_bank_transfer)?;
             jump(w, w.any([order.bank_transfer()?.pay_by_ms, order.deadline_ms]))
@@ -80,6 +86,12 @@ pub const BANK_TRANSFERS: Topic = Topic {
 
 fn is_transfer(order: &Order) -> bool {
     order.bank_transfer().is_some()
+}
+
+/// Returns whether an order has a discount or day tickets, or its buyer is from before a restore.
+fn meets_another_topic(w: &World, order: &Order) -> bool {
+    let has_days = order.lines.iter().any(|line| w.ticket_of(line.ticket).tagged.days.is_some());
+    order.tagged.discounts.is_some() || has_days || order.user.0.lineage() < w.state.meta().lineage
 }
 
 fn organiser(w: &World, fits: fn(&BankAccess) -> bool) -> Option<UserId> {

@@ -20,11 +20,16 @@ use holdfast_ledger::money::Decimal;
 use super::plan::Topic;
 use super::world::World;
 
+pub use bank_transfers::BANK_TRANSFERS;
 pub use loose_tickets::LOOSE_TICKETS;
 pub use reports::reconcile;
 pub use sale::SALE;
 
 /// Every seed has the first topic.
+/// A bank transfer needs so many steps that it would hardly ever meet these topics by chance. So its seeds get one of them.
+pub const BESIDE_BANK_TRANSFERS: [&str; 3] =
+    [discounts::DISCOUNTS.name, festivals::FESTIVALS.name, reports::RESTORES.name];
+
 pub static TOPICS: &[Topic] = &[
     SALE,
     sale::TROUBLED_PAYMENTS,
@@ -51,7 +56,7 @@ pub static TOPICS: &[Topic] = &[
     payouts::PAYOUTS,
     cluster::CLUSTER,
     festivals::FESTIVALS,
-    bank_transfers::BANK_TRANSFERS,
+    BANK_TRANSFERS,
 ];
 
 /// Returns tagged fields of which none is set.

@@ -91,12 +91,15 @@ pub const OLDER_REPORTS: Topic = Topic {
 pub const RESTORES: Topic = Topic {
     name: "restores",
     steps: &[
-        opening("NoteOperation", 1, |_| {
-            let backup =
-                NoteOperation { operation: Operation::TakeBackup, step: Step::Done, node: None, certificate: None };
-            Some((Actor::System, backup))
-        }),
+        opening("NoteOperation", 1, |_| back_up()),
         step("RaiseLineage", 1, restore),
+        // A bank transfer outlasts a restore only if the backup has it.
+        step("NoteOperation", 6, |w| w.order(|it| it.awaits_bank_transfer()).and_then(|_| back_up())),
+        step("RaiseLineage", 3, |w| {
+            let (order, _) = w.order(|it| it.bank_transfer().is_some())?;
+            only_if(order.0.lineage() == w.state.meta().lineage)?;
+            restore(w)
+        }),
         step("RecordMovements", 4, report_news),
         step("RecordLostCharge ReportLostCharge RecordLostMovements", 5, find_lost_charge),
         step("RecordChargeInTransit", 2, |w| {
@@ -127,6 +130,11 @@ pub const RESTORES: Topic = Topic {
         step("ResumeSale", 2, resume_sale),
     ],
 };
+
+fn back_up() -> Sent {
+    let backup = NoteOperation { operation: Operation::TakeBackup, step: Step::Done, node: None, certificate: None };
+    Some((Actor::System, backup))
+}
 
 /// Changes a charge at the provider. Its report may come later.
 fn at_provider(w: &World, change: impl FnOnce(&mut Charge) -> Option<()>) -> Sent {
