@@ -16,7 +16,7 @@ host=$(rustc -vV | sed -n 's/^host: //p')
 required=(holdfast_raft holdfast_ledger holdfast_web 'holdfast_services.*payments' 'holdfast_services.*notifications')
 # Our build of RocksDB lacks the parts that only unused code refers to, and rustc keeps that code in an instrumented program.
 link=()
-[[ $host != *linux* ]] || link=(-Clink-arg=-Wl,--gc-sections)
+[[ $host != *linux* ]] || link=("-Clink-arg=-Wl,--gc-sections")
 
 # build FLAG FILE: compiles the program and its libraries with a flag of rustc, and copies it to FILE.
 build() {
