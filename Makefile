@@ -65,9 +65,9 @@ SETUP = $(QUICK_ENV) dev/scripts/setup.sh "$(CARGO_TARGET_DIR)"
 RUN_TESTS := dev/scripts/run-tests.sh
 WORKSPACE_TESTS := $(CARGO_FLAGS)
 # With OF=FILE, `make smoke` and `make upgrade-test` start that program instead of the tests' build.
-# They get a link in the target directory, because they look for their tools next to the program.
-TESTED = $(if $(OF),HOLDFAST_TESTED="$(CLONE_DIR)/tested")
-LINK_TESTED = $(if $(OF),test -x "$(OF)" && ln -sfr "$(OF)" "$(CLONE_DIR)/tested")
+# They get a link in the target directory, because they look for their tools next to the program. Scripts call it by its name.
+TESTED = $(if $(OF),HOLDFAST_TESTED="$(CLONE_DIR)/holdfast")
+LINK_TESTED = $(if $(OF),test -x "$(OF)" && ln -sfr "$(OF)" "$(CLONE_DIR)/holdfast")
 IGNORED_TESTS = $(QUICK_ENV) $(RUN_TESTS) ignored $(WORKSPACE_TESTS) --run-ignored only --no-capture
 SMOKE_TESTS = $(QUICK_ENV) $(TESTED) HOLDFAST_TOOLS="$(SYSTEM_TOOLS)" $(RUN_TESTS) smoke $(WORKSPACE_TESTS)
 SUITES := cluster payments browser manuals seeds
