@@ -17,6 +17,8 @@ use crate::support::{TestDir, program};
 
 /// The seller's part of one ticket, after the fee of 10 %.
 const PAYOUT_MINOR: u64 = PRICE_MINOR * 9 / 10;
+/// The sale must outlast five steps of about a minute, also with optimised binaries.
+const TICKETS: usize = 40_000;
 
 impl Drill {
     /// Returns the balance of the one seller who has an account at the provider.
@@ -84,7 +86,7 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
     let dir = TestDir::new();
     let installed = dir.path().join("holdfast");
     symlink(std::env::var_os("HOLDFAST_RELEASED").expect("the path of a released binary"), &installed).expect("a link");
-    let mut drill = Drill::of_build(installed.clone(), Setting { payments: 1, tickets: 6_000, ..USUAL }).await;
+    let mut drill = Drill::of_build(installed.clone(), Setting { payments: 1, tickets: TICKETS, ..USUAL }).await;
     let version = |drill: &Drill| done(&drill.deployment.cluster, 0, &["version"])["version"].clone();
     assert_ne!(version(&drill), Versions::SHIPPED.max);
     drill.people.payout_policy(json!({ "enabled": true, "feePercent": "10", "delayDays": 0 })).await;
