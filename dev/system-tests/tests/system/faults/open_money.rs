@@ -34,19 +34,20 @@ impl Drill {
         (late, Drill::sprung(trap).await)
     }
 
-    /// Makes a change while six payments are open, and then waits for the end of each.
+    /// Makes a change while five payments are open, and then waits for the end of each.
     ///
-    /// One card is in its challenge, and one bank has yet to send its late money. Two orders and two late payments are
-    /// being refunded: the provider has made one refund of each pair, and has not seen the other.
-    pub(super) async fn with_open_money(&mut self, change: impl AsyncFnOnce(&mut Drill)) {
+    /// One card is in its challenge, and one bank has yet to send its late money. Two orders are being refunded: the
+    /// provider has made one refund, and has not seen the other. The service refunds one late payment at a time, so only
+    /// one of those is caught, at the moment `late`.
+    pub(super) async fn with_open_money(&mut self, late: Moment, change: impl AsyncFnOnce(&mut Drill)) {
         let challenged = self.people.lock_one().await;
         challenged.pay("tok_threeDSecure2Required");
         until_redirected(&challenged).await;
         let (in_transit, intent) = self.overtaken().await;
-        let (late_unseen, late_made) = tokio::join!(self.late_refund(Moment::Arrived), self.late_refund(Moment::Done));
+        let late = self.late_refund(late).await;
         let unseen = self.brought_to(Step::Refund, Moment::Arrived).await;
         let made = self.brought_to(Step::Refund, Moment::Done).await;
-        for (locked, _) in [&late_unseen, &late_made, &unseen, &made] {
+        for (locked, _) in [&late, &unseen, &made] {
             assert_ne!(locked.payment().await["status"], "refunded", "a refund has ended before the change");
         }
 
@@ -54,7 +55,7 @@ impl Drill {
 
         decide_at_bank(&self.stripe.behind, &intent, "yes").await;
         decide_at_bank(&self.stripe.behind, &until_redirected(&challenged).await, "yes").await;
-        let [late_unseen, late_made, unseen, made] = [late_unseen, late_made, unseen, made].map(|(locked, caught)| {
+        let [late, unseen, made] = [late, unseen, made].map(|(locked, caught)| {
             caught.drop_answer();
             locked
         });
@@ -65,7 +66,7 @@ impl Drill {
         for locked in [unseen, made, challenged] {
             self.settled(&locked, Step::Refund).await;
         }
-        for late in [in_transit, late_unseen, late_made] {
+        for late in [in_transit, late] {
             late.settled("refunded").await;
             assert_eq!(late.shown().await["status"], "cancelled");
             self.own.insert(late.order, Ending::TooLate);

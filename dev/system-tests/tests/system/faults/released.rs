@@ -17,7 +17,7 @@ use crate::support::{TestDir, program};
 
 /// The seller's part of one ticket, after the fee of 10 %.
 const PAYOUT_MINOR: u64 = PRICE_MINOR * 9 / 10;
-/// The sale must outlast five steps of about a minute, also with optimised binaries.
+/// The sale must outlast the upgrade, also with optimised binaries.
 const TICKETS: usize = 40_000;
 
 impl Drill {
@@ -63,20 +63,20 @@ impl Drill {
             drill.people.refund(&locked.order).await;
             drill.settled(&locked, Step::Refund).await;
         };
-        self.with_open_money(replace).await;
+        self.with_open_money(Moment::Done, replace).await;
         let sent = self.mail.taken().len();
         until("the new service sends emails", async || self.mail.taken().len() >= sent + 20).await;
     }
 
     async fn replace_nodes(&mut self) {
-        for node in 0..3 {
+        for (node, late) in [Moment::Arrived, Moment::Done, Moment::Arrived].into_iter().enumerate() {
             let replace = async |drill: &mut Drill| {
                 let cluster = &mut drill.deployment.cluster;
                 assert_eq!(cluster.stop(node).expect("it stops"), Some(0));
                 cluster.restart(node).expect("it starts");
                 cluster.wait_for_voters().await.expect("all vote again");
             };
-            self.with_open_money(replace).await;
+            self.with_open_money(late, replace).await;
         }
     }
 }
@@ -108,7 +108,7 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
     std::fs::remove_file(&installed).expect("removed");
     symlink(program(), &installed).expect("a link");
     replace_all(&mut drill).await;
-    drill.with_open_money(async |drill| drop(done(&drill.deployment.cluster, 0, &["raise"]))).await;
+    drill.with_open_money(Moment::Done, async |drill| drop(done(&drill.deployment.cluster, 0, &["raise"]))).await;
     assert_eq!(version(&drill), Versions::SHIPPED.max);
     drill.people.release(&stuck.order).await;
     drill.settled(&stuck, Step::Cancel).await;
