@@ -39,13 +39,13 @@ impl PaymentRequestView {
     /// Returns `None` unless the order awaits a bank transfer.
     pub fn read(state: &Ledger, id: OrderId, order: &Order) -> Result<Option<PaymentRequestView>, StoreError> {
         let found = query::payment_request(state, id, order)?.zip(BankTransferView::of(id, order));
-        let Some((PaymentRequest { record, seller, customer }, transfer)) = found else { return Ok(None) };
+        let Some((PaymentRequest { record, tickets, seller, customer }, transfer)) = found else { return Ok(None) };
         let [net, tax, gross] = amounts(record.booking.gross_minor(), record.booking.tax_minor(), order.currency);
         let rates = rates(&record.booking);
         let requested_at = rfc3339(record.booking.booked_ms);
         let mut lines = BookingLineView::all_of(record);
-        for line in &mut lines {
-            line.seat.admits = query::ticket(state, line.ticket_id)?.as_ref().map(DaysView::of).unwrap_or_default();
+        for (line, ticket) in lines.iter_mut().zip(&tickets) {
+            line.seat.admits = DaysView::of(ticket);
         }
         Ok(Some(PaymentRequestView {
             order_id: id,

@@ -17,6 +17,8 @@ use crate::storage::tables::Table;
 pub struct PaymentRequest {
     /// The sale as it will be booked. It has no receipt.
     pub record: BookingRecord,
+    /// The ticket of each line of the booking.
+    pub tickets: Vec<Ticket>,
     pub seller: Option<Profile>,
     pub customer: Vec<CustomerLine>,
 }
@@ -63,7 +65,7 @@ pub fn payment_request<S: Read>(
         external_id: order.tagged.external_id.clone(),
     };
     let seller = profile(state, transfer.organiser)?;
-    Ok(Some(PaymentRequest { record, seller, customer: customer(state, id, order)? }))
+    Ok(Some(PaymentRequest { record, tickets, seller, customer: customer(state, id, order)? }))
 }
 
 fn customer<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<CustomerLine>, StoreError> {

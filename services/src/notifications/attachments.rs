@@ -81,7 +81,7 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
         if details.delivery.is_some() { holdfast_intake::display::sellers_code().into() } else { refund_rule };
     pdf::Ticket {
         show: details.event().into(),
-        starts: text(&details.named_days().or_else(|| details.starts_in_full())),
+        starts: text(&details.when()),
         doors,
         venue,
         kind: kind_with_days(details.kind(), "", details.is_add_on()),

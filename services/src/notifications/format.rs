@@ -100,6 +100,11 @@ impl Details {
         self.starts().map(|starts| starts.to_string())
     }
 
+    /// Returns the days that it names, or else the start.
+    pub(super) fn when(&self) -> Option<String> {
+        self.named_days().or_else(|| self.starts_in_full())
+    }
+
     /// Returns the event and its day: `Dodgers @ Giants, Sun 25 Jul 2027`. Without the venue's time zone, the day is
     /// not known.
     pub(super) fn event_and_day(&self) -> String {
@@ -122,7 +127,7 @@ impl Details {
         let places = [("section", &self.section), ("row", &self.row), ("seat", &self.seat)];
         let places = places.iter().filter_map(|(name, value)| Some(format!("{name} {}", value.as_ref()?)));
         let places = places.collect::<Vec<_>>().join(", ");
-        let parts = [Some(venue), self.named_days().or_else(|| self.starts_in_full()), Some(places)];
+        let parts = [Some(venue), self.when(), Some(places)];
         parts.into_iter().flatten().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
     }
 
