@@ -7,10 +7,12 @@ set -euo pipefail
 name=$1
 shift
 
+# Many tests wait for brokers, providers, disks and clocks, so more of them run at once than there are cores.
+overlapped=(--test-threads $(($(getconf _NPROCESSORS_ONLN) * 3 / 2)))
 case $name in
+    quick) set -- "${overlapped[@]}" "$@" ;;
     cluster) set -- --run-ignored all "$@" ;;
-    # Many of these wait for brokers, providers and clocks.
-    payments) set -- --run-ignored all --test-threads $(($(getconf _NPROCESSORS_ONLN) * 3 / 2)) "$@" ;;
+    payments) set -- --run-ignored all "${overlapped[@]}" "$@" ;;
 esac
 seed=1
 if [[ $name == random ]]; then

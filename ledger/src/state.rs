@@ -94,10 +94,16 @@ impl<S: Read> State<S> {
 
     /// Opens the state in `store`. An empty store contains the empty state.
     pub fn open(store: S) -> Result<State<S>, StoreError> {
-        let mut state = State {
+        let mut state = State::new(store, Meta::default(), Fronts::default());
+        state.reload()?;
+        Ok(state)
+    }
+
+    fn new(store: S, meta: Meta, fronts: Fronts) -> State<S> {
+        State {
             store,
-            meta: Meta::default(),
-            fronts: Fronts::default(),
+            meta,
+            fronts,
             scratch: Vec::new(),
             chunks: RowChunks::default(),
             replaced_rows: None,
@@ -105,9 +111,12 @@ impl<S: Read> State<S> {
             build_version: FIRST,
             #[cfg(feature = "planted")]
             job_cursors: Default::default(),
-        };
-        state.reload()?;
-        Ok(state)
+        }
+    }
+
+    /// Returns this state for reading, with a type that does not depend on the store.
+    pub(crate) fn view(&self) -> State<&dyn Read> {
+        State::new(&self.store, self.meta.clone(), self.fronts)
     }
 
     /// Reads the in-memory values again, after its owner has restored the store to its content before a failed

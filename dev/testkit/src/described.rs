@@ -28,18 +28,28 @@ fn document() -> &'static Value {
     })
 }
 
+/// Returns the parts of each path of the document, with its operations.
+fn templates() -> &'static [(Vec<&'static str>, &'static Value)] {
+    static TEMPLATES: OnceLock<Vec<(Vec<&str>, &Value)>> = OnceLock::new();
+    TEMPLATES.get_or_init(|| {
+        let mut paths = Vec::from_iter(document()["paths"].as_object().expect("the document has paths"));
+        // A path without variable parts goes first, as in the router.
+        paths.sort_by_cached_key(|(template, _)| template.matches('{').count());
+        paths.into_iter().map(|(template, operations)| (template.split('/').collect(), operations)).collect()
+    })
+}
+
 /// Returns the operation that a request reaches, or `None` if there is none, as for pages.
 fn operation(method: &str, path: &str) -> Option<&'static Value> {
-    let path = path.split('?').next().unwrap_or(path).trim_end_matches('/');
-    let fits = |template: &str| {
-        let mut parts = template.split('/').zip(path.split('/'));
-        template.split('/').count() == path.split('/').count()
-            && parts.all(|(known, asked)| known == asked || known.starts_with('{') && !asked.is_empty())
+    let path = Vec::from_iter(path.split('?').next().unwrap_or(path).trim_end_matches('/').split('/'));
+    let fits = |template: &[&str]| {
+        template.len() == path.len()
+            && template
+                .iter()
+                .zip(&path)
+                .all(|(known, asked)| known == asked || known.starts_with('{') && !asked.is_empty())
     };
-    let mut found: Vec<_> = document()["paths"].as_object()?.iter().filter(|(template, _)| fits(template)).collect();
-    // A path without variable parts goes first, as in the router.
-    found.sort_by_key(|(template, _)| template.matches('{').count());
-    found.first()?.1.get(method.to_lowercase())
+    templates().iter().find(|(template, _)| fits(template))?.1.get(method.to_lowercase())
 }
 
 /// Checks that the document describes this status for the request.

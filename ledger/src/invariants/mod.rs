@@ -56,6 +56,11 @@ const CHUNK: usize = 1_000;
 /// Scans the whole state: counters, indexes, locks, versions, payments, outbox and hash. Returns the violations as
 /// sentences, at most [`VIOLATIONS_MAX`]. A row that cannot be read or decoded is one, too.
 pub fn check_invariants<S: Read>(state: &State<S>) -> Result<(), Vec<String>> {
+    check(&state.view())
+}
+
+/// This is not generic, so the scan is compiled once, in this crate and with its optimisation.
+fn check(state: &State<&dyn Read>) -> Result<(), Vec<String>> {
     // Most lookups would be those of empty index rows. Their sums show whether they are right, but not which is wrong.
     scan(state, Some(BTreeMap::new())).or_else(|by_sums| scan(state, None).and(Err(by_sums)))
 }

@@ -43,6 +43,23 @@ pub trait Read {
     ) -> Result<Vec<(Bytes, Bytes)>, StoreError>;
 }
 
+impl Read for &dyn Read {
+    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
+        (**self).get(table, key)
+    }
+
+    fn range(
+        &self,
+        table: Table,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
+        (**self).range(table, from, to, order, limit)
+    }
+}
+
 /// A [`Read`] that can also be written. Later reads see earlier writes.
 pub trait Write: Read {
     fn put(&mut self, table: Table, key: &[u8], row: Bytes) -> Result<(), StoreError>;
