@@ -14,8 +14,8 @@ defaults:
 
 env:
   RUSTUP_TOOLCHAIN: 1.95.0
-  # The commit of 0.5.0, which has no published binary. The upgrade test builds it until a release has one.
-  UNPUBLISHED_RELEASE: c92a0eefe0777b83895e62cd99a802673e7a0596
+  # The commit of 0.6.0, which has no published binary. The upgrade test builds it until a release has one.
+  UNPUBLISHED_RELEASE: 92754ff7dbf62b15d2bab439745d89d5a48f45fa
 
 jobs:
   prepare:

@@ -23,4 +23,4 @@ configMapGenerator:
     literals: [NATS_USER=, NATS_PASSWORD=]
 images:
   - name: holdfast
-    newTag: 0.6.0
+    newTag: 0.7.0

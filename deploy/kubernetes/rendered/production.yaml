@@ -39,7 +39,7 @@ apiVersion: v1
 data:
   backup-to: s3://bucket/holdfast
   help-address: help@tickets.example.org
-  image: registry.example.org/holdfast:0.6.0
+  image: registry.example.org/holdfast:0.7.0
   ingress-class: traefik
   nodes: "3"
   privacy-url: https://tickets.example.org/privacy
@@ -50,7 +50,7 @@ data:
   trusted-proxies: 10.0.0.0/8
 kind: ConfigMap
 metadata:
-  name: settings-gt58m5tc52
+  name: settings-mg55d7f6f8
   namespace: holdfast
 ---
 apiVersion: v1
@@ -230,7 +230,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: registry.example.org/holdfast:0.6.0
+        image: registry.example.org/holdfast:0.7.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -333,7 +333,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: registry.example.org/holdfast:0.6.0
+        image: registry.example.org/holdfast:0.7.0
         name: operator
         resources:
           limits:
@@ -420,7 +420,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: registry.example.org/holdfast:0.6.0
+        image: registry.example.org/holdfast:0.7.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -532,25 +532,25 @@ spec:
           valueFrom:
             configMapKeyRef:
               key: stripe-publishable-key
-              name: settings-gt58m5tc52
+              name: settings-mg55d7f6f8
               optional: true
         - name: HOLDFAST_HELP_ADDRESS
           valueFrom:
             configMapKeyRef:
               key: help-address
-              name: settings-gt58m5tc52
+              name: settings-mg55d7f6f8
               optional: true
         - name: HOLDFAST_TERMS_URL
           valueFrom:
             configMapKeyRef:
               key: terms-url
-              name: settings-gt58m5tc52
+              name: settings-mg55d7f6f8
               optional: true
         - name: HOLDFAST_PRIVACY_URL
           valueFrom:
             configMapKeyRef:
               key: privacy-url
-              name: settings-gt58m5tc52
+              name: settings-mg55d7f6f8
               optional: true
         - name: POD_NAME
           valueFrom:
@@ -569,7 +569,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: registry.example.org/holdfast:0.6.0
+        image: registry.example.org/holdfast:0.7.0
         lifecycle:
           preStop:
             sleep:

@@ -203,7 +203,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: holdfast:0.6.0
+        image: holdfast:0.7.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -306,7 +306,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: holdfast:0.6.0
+        image: holdfast:0.7.0
         name: operator
         resources:
           limits:
@@ -394,7 +394,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: holdfast:0.6.0
+        image: holdfast:0.7.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -512,7 +512,7 @@ spec:
         - secretRef:
             name: holdfast-nats-clients
             optional: true
-        image: holdfast:0.6.0
+        image: holdfast:0.7.0
         lifecycle:
           preStop:
             sleep:

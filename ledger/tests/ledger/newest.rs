@@ -18,7 +18,7 @@ use crate::story::Story;
 use crate::transcripts::{assert_hashes, chosen, name_of};
 
 /// The versions that were the newest of a release, since stories run at the newest. Each has a file of hashes.
-const RELEASED: [Version; 2] = [9, 10];
+const RELEASED: [Version; 3] = [9, 10, 11];
 
 /// The stories that run only at their own version, with the reason.
 const OPT_OUTS: [(&str, &str); 4] = [

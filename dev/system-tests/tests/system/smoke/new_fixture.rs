@@ -8,11 +8,14 @@ use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use holdfast_cli::testbed::shows::{SEATED, buy_as_guest, id_of, post};
 use holdfast_ledger::version::Versions;
+use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::releases::{fixture, state_hash, tar};
 use crate::backups::{output_of, str_of};
 use crate::support::{Load, TIMEOUT, TestDir, plan, until};
+
+const DISCOUNTS: &str = "/api/organisers/me/discounts";
 
 /// The organiser of the fixture's show, who is also the shop's operator.
 struct Organiser {
@@ -35,6 +38,11 @@ impl Organiser {
         post(&self.client, &self.account, path, Some(body)).await.expect("it is accepted")
     }
 
+    async fn send(&self, request: ApiRequest<'_>) {
+        let reply = self.client.send(request.by(&self.account)).await.expect("a response");
+        assert!(reply.status < 300, "{}", reply.complaint());
+    }
+
     async fn post_to_show(&self, path: &str, body: Value) -> Value {
         self.post(&format!("/api/shows/{}/{path}", self.show), body).await
     }
@@ -51,14 +59,63 @@ impl Organiser {
         until("it is refunded", async || has_status("refunded").await).await;
     }
 
-    async fn sell_with_discount(&self) {
-        let discount = json!({ "name": "Friends", "percent": "15", "codes": ["FRIEND"], "limit": 3 });
-        self.post("/api/organisers/me/discounts", discount).await;
-        // The second order exceeds the code's limit.
-        for name in ["Ben", "Cleo"] {
-            let order = json!({ "quantity": 2, "code": "FRIEND", "method": "invoice", "name": name });
-            self.post_to_show("issue", order).await;
+    async fn sell_with_a_corrected_discount(&self) {
+        let discount = json!({ "name": "Friends", "percent": "15", "codes": ["FRIEND", "FREIND"], "limit": 3 });
+        let discount = format!("{DISCOUNTS}/{}", id_of(&self.post(DISCOUNTS, discount).await));
+        let order = |name: &str| json!({ "quantity": 2, "code": "FRIEND", "method": "invoice", "name": name });
+        self.post_to_show("issue", order("Ben")).await;
+        self.send(ApiRequest::patch(&discount, json!({ "percent": "20" }))).await;
+        self.post(&format!("{discount}/codes"), json!({ "generate": 2 })).await;
+        self.post(&format!("{discount}/codes/end"), json!({ "codes": ["FREIND"] })).await;
+        // This order exceeds the code's limit.
+        self.post_to_show("issue", order("Cleo")).await;
+    }
+
+    async fn correct_a_receipt_and_refund(&self) {
+        self.send(ApiRequest::put("/api/organisers/me", json!({ "name": "Harbour Theatre" }))).await;
+        let order = json!({ "quantity": 1, "method": "invoice", "name": "Fenix Ltd" });
+        let order = id_of(&self.post_to_show("issue", order).await);
+        self.send(ApiRequest::put(format!("/api/orders/{order}/name"), json!({ "name": "Phoenix Ltd" }))).await;
+        self.post(&format!("/api/orders/{order}/receipts/correction"), json!({})).await;
+        self.post(&format!("/api/sales/orders/{order}/refund"), json!({})).await;
+    }
+
+    /// Publishes a festival of two days that takes bank transfers. Returns its path, and the parts of an order with each category.
+    async fn publish_a_festival(&self) -> (String, Value) {
+        let permission = format!("/api/operator/users/{}/organiser", self.account.id);
+        self.send(ApiRequest::put(permission, json!({ "bankTransfers": true }))).await;
+        let account = json!({ "holder": "Harbour Theatre", "iban": "DE89370400440532013000" });
+        self.send(ApiRequest::put("/api/organisers/me/bank-account", account)).await;
+        let show = json!({
+            "name": "Harbour Days", "venue": "The Quay", "timeZone": "Europe/Berlin", "currency": "EUR", "capacity": 40,
+            "startsAt": "2036-07-05T12:00:00Z", "endsAt": "2036-07-06T20:00:00Z", "bankTransfer": {},
+        });
+        let show = format!("/api/shows/{}", id_of(&self.post("/api/shows", show).await));
+        let mut parts = Vec::new();
+        for (name, days) in [("Pass", Value::Null), ("Sunday", json!([2])), ("Parking", json!([]))] {
+            let category = json!({ "name": name, "price": "30", "capacity": 40, "days": days });
+            let category = self.post(&format!("{show}/categories"), category).await;
+            parts.push(json!({ "categoryId": category["id"], "quantity": 1 }));
         }
+        self.post(&format!("{show}/gates"), json!({ "name": "Cars", "categoryIds": [parts[2]["categoryId"]] })).await;
+        self.post(&format!("{show}/publish"), json!({})).await;
+        (show, parts.into())
+    }
+
+    /// Leaves three orders by bank transfer: one is paid, one has ended with money to repay, and one still waits.
+    async fn sell_a_festival_by_bank_transfer(&self) {
+        let (show, parts) = self.publish_a_festival().await;
+        let request = async |name: &str| {
+            let hold = self.post(&format!("{show}/issue"), json!({ "hold": true, "parts": parts })).await;
+            let payer = json!({ "name": name, "email": format!("{name}@example.com") });
+            id_of(&self.post(&format!("/api/orders/{}/bank-transfer", id_of(&hold)), payer).await)
+        };
+        let paid = json!({ "orderId": request("gus").await, "method": "external", "total": "90" });
+        self.post(&format!("{show}/issue"), paid).await;
+        let ended = request("hal").await;
+        self.send(ApiRequest::new(Method::DELETE, format!("/api/orders/{ended}"))).await;
+        self.post(&format!("{show}/orders/{ended}/received"), json!({ "amount": "90" })).await;
+        request("ida").await;
     }
 
     async fn change_a_hold(&self) {
@@ -89,7 +146,9 @@ async fn make_the_directory() {
     until("the first backup", async || store.join("backups").read_dir().is_ok_and(|files| files.count() > 0)).await;
     let organiser = Organiser::sign_up(&cluster).await;
     organiser.sell_and_refund().await;
-    organiser.sell_with_discount().await;
+    organiser.sell_with_a_corrected_discount().await;
+    organiser.correct_a_receipt_and_refund().await;
+    organiser.sell_a_festival_by_bank_transfer().await;
     organiser.change_a_hold().await;
     organiser.undo_an_import().await;
     let mut load = Load::start(&cluster, 3, 60).await;
