@@ -155,7 +155,7 @@ suite-seeds: tools-check test-build
 walk:
 	@$(CLONE) $(KEEP_CACHES)
 	WALK_FIRST=$(FIRST) WALK_SEEDS=$(SEEDS) WALK_PLANT=$(PLANT) CARGO_PROFILE_DEV_OPT_LEVEL=2 \
-		cargo test --locked $(if $(PLANT),--features planted) \
+		cargo test --locked --config profile.dev.package.holdfast-ledger.opt-level=2 $(if $(PLANT),--features planted) \
 		--target-dir "$(CLONE_DIR)/walk" -p holdfast-ledger --test whole_walk -- --ignored --nocapture
 
 # Checks the models of replication with Spin. It needs neither Rust nor RocksDB, so it does without setup.sh.
