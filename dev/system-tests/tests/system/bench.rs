@@ -1,10 +1,11 @@
 //! The benchmarks of `holdfast bench` in a short form: they work, and their counts add up. Speed is never tested.
 
-use std::fs;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
 
 use serde_json::Value;
 
-use crate::support::{TestDir, holdfast, text};
+use crate::support::{TestDir, holdfast, program, text};
 
 /// Runs `holdfast bench sale` on one node, and returns its JSON.
 fn sale(flags: &str) -> Value {
@@ -58,6 +59,19 @@ fn a_stadium_is_sold_out_and_the_page_gets_its_tables_and_chart() {
     let page = fs::read_to_string(page).expect("the page");
     assert!(page.contains("| all stages ") && page.contains("(performance/sales.svg)\n<!--"), "{page}");
     assert!(fs::read_to_string(dir.path().join("performance/sales.svg")).expect("a chart").contains("<polyline"));
+}
+
+#[test]
+fn the_report_of_a_sale_names_the_version_of_the_measured_program() {
+    let dir = TestDir::new();
+    let other = dir.path().join("holdfast");
+    let script = "#!/bin/sh\n[ \"$1\" != --version ] || exec echo holdfast 0.0.1\n";
+    fs::write(&other, format!("{script}exec '{}' \"$@\"\n", program().display())).expect("written");
+    fs::set_permissions(&other, Permissions::from_mode(0o755)).expect("executable");
+    let line = "bench sale --nodes 1 --seats 8 --standing 4 --seconds 1 --capacity 1 --load 1 --instant --holdfast";
+    let output = holdfast(&line.split(' ').chain(other.to_str()).collect::<Vec<_>>());
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    assert!(text(&output.stdout).starts_with("Measured with version 0.0.1. "), "{}", text(&output.stdout));
 }
 
 #[test]

@@ -59,7 +59,9 @@ pub async fn run(args: SaleArgs) -> Result<(), Failure> {
 }
 
 async fn measure(args: &SaleArgs, dir: &Path, page: Option<&Page>, report: &mut Report) -> Result<(), Failure> {
-    let site = Site::start(SitePlan::of(args)?, dir).await?;
+    let plan = SitePlan::of(args)?;
+    report.version = plan.version().await?;
+    let site = Site::start(plan, dir).await?;
     report.has_services = site.mailbox.is_some();
     report.possible = args.conditions().payments_per_s().filter(|_| report.has_services);
     if let Some(capacity) = args.capacity {

@@ -18,6 +18,8 @@ use super::tally::Tally;
 /// The results so far.
 #[derive(Default)]
 pub struct Report {
+    /// The version of the nodes and services.
+    pub version: String,
     pub has_services: bool,
     /// Buyers per second.
     pub capacity: f64,
@@ -52,7 +54,7 @@ impl Report {
 
     fn setup(&self, args: &SaleArgs) -> String {
         let SaleArgs { nodes, seats, standing, seconds, .. } = args;
-        let (version, cores) = (env!("CARGO_PKG_VERSION"), std::thread::available_parallelism().map_or(1, usize::from));
+        let (version, cores) = (&self.version, std::thread::available_parallelism().map_or(1, usize::from));
         let services = match self.has_services {
             false => "There was no broker: the nodes took the payments, and no emails were sent.".into(),
             true => self.services(args),

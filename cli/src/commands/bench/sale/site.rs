@@ -10,6 +10,7 @@ use std::time::Duration;
 use holdfast_measure::usage;
 use holdfast_services::payments::sandbox_server::conditions::Conditions;
 use serde::Serialize;
+use tokio::process::Command;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep};
 
@@ -111,6 +112,13 @@ impl SitePlan {
             payments: args.payments as usize,
             idle_timeout,
         })
+    }
+
+    /// Asks the program for its version, because `--holdfast` may name another release.
+    pub async fn version(&self) -> Result<String, Failure> {
+        let output = Command::new(&self.program).arg("--version").output().await;
+        let output = output.map_err(|error| Failure::cannot_start(format!("{}: {error}", self.program.display())))?;
+        Ok(String::from_utf8_lossy(&output.stdout).trim().trim_start_matches("holdfast ").into())
     }
 }
 
