@@ -10,10 +10,10 @@ use holdfast_ledger::entities::{
     BookingKind, Dispute, Holding, Journal, LostCharge, LostChargeStatus, OrderStatus, Payment, PaymentStatus,
     RefundAnswer, RefundChannel, RefundHold, RefundRequest, RefundStatus, RepaymentState, Ticket,
 };
-use holdfast_ledger::id::{OrderId, UserId};
+use holdfast_ledger::id::{OrderId, RefundId, UserId};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_ledger::query::{self, BalanceFilter, Cursor, Page, SellerBalance};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Node;
@@ -463,11 +463,26 @@ fn all<T>(page: impl Fn(Option<&Cursor>) -> Result<Page<T>, StoreError>) -> Resu
     }
 }
 
-/// Returns the number of refunds that wait for a box office or for a dispute. A quiet cluster keeps them.
+/// Returns the number of refunds that wait for a box office, a dispute or an approval. A quiet cluster keeps them.
 fn refunds_for_people(state: &State<StateStore>) -> Result<u64, StoreError> {
     let owed = all(|after| query::refunds_owed(state, after, PAGE_ROWS_MAX))?;
     let is_disputed =
         |order| owed.iter().any(|(other, _, it)| other == order && it.tagged.hold == Some(RefundHold::Dispute));
-    let waiting = owed.iter().filter(|(order, _, it)| it.channel == RefundChannel::BoxOffice || is_disputed(order));
-    Ok(waiting.filter(|(.., it)| it.status == RefundStatus::Owed).count() as u64)
+    let mut waiting = 0;
+    for (order, id, refund) in owed.iter().filter(|(.., it)| it.status == RefundStatus::Owed) {
+        let needs_approval = refund.is_uncovered() && lacks_cover(state, *order, *id)?;
+        waiting += u64::from(refund.channel == RefundChannel::BoxOffice || is_disputed(order) || needs_approval);
+    }
+    Ok(waiting)
+}
+
+/// Returns whether a seller of the order has too little for their waiting refunds, and this one is not approved.
+fn lacks_cover(state: &State<StateStore>, order: OrderId, refund: RefundId) -> Result<bool, StoreError> {
+    let Some(earnings) = query::earnings(state, order)? else { return Ok(false) };
+    let balances = all(|after| query::balances(state, BalanceFilter::Uncovered, after, PAGE_ROWS_MAX))?;
+    Ok(balances.iter().any(|SellerBalance { key, balance, .. }| {
+        earnings.sales.iter().any(|sale| sale.seller == key.seller)
+            && balance.tagged.uncovered_minor > Some(balance.cover_minor())
+            && balance.tagged.approved_before <= Some(refund)
+    }))
 }

@@ -3,6 +3,7 @@
 #![cfg(madsim)]
 
 mod command;
+mod errands;
 #[allow(dead_code, reason = "its `main` runs only as a program")]
 #[path = "../../examples/lost_update.rs"]
 mod example;
