@@ -2,7 +2,7 @@
 //!
 //! Each state is read from its own machine, without asking the cluster, so that a wrong machine shows itself.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::State;
@@ -77,7 +77,8 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     let for_people = peek(node, refunds_for_people)?;
     let has_failed_capture = peek(node, has_failed_capture)?;
     let first_open = peek(node, first_open_payment)?;
-    let (number, locks, payments) = (*number, meta.orders_live, meta.payments_open);
+    let awaited = peek(node, awaited_bank_transfers)?.len() as u64;
+    let (number, locks, payments) = (*number, meta.orders_live.saturating_sub(awaited), meta.payments_open);
     drop(live);
     if locks + payments > 0 {
         return Some(format!("n{number} has {locks} live orders and {payments} open payments{first_open}"));
@@ -123,6 +124,13 @@ pub fn work_in_progress(world: &World) -> Option<String> {
 fn awaits_transfer(state: &State<StateStore>) -> Result<bool, StoreError> {
     let requested = query::balances(state, query::BalanceFilter::Requested, None, 1)?;
     Ok(state.payout_control()?.may_transfer() && !requested.rows.is_empty())
+}
+
+/// Returns the orders that wait for a bank transfer, and still have time. Their locks last longer than any run.
+fn awaited_bank_transfers(state: &State<StateStore>) -> Result<BTreeSet<String>, StoreError> {
+    let mut locks = all(|after| query::locks_live(state, after, PAGE_ROWS_MAX))?;
+    locks.retain(|(_, order)| order.awaits_bank_transfer() && order.deadline_ms > state.meta().now_ms);
+    Ok(locks.iter().map(|(id, _)| id.to_string()).collect())
 }
 
 fn has_failed_capture(state: &State<StateStore>) -> Result<bool, StoreError> {
@@ -372,6 +380,7 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
     evidence.reported_charges.extend(lost.iter().filter(|(_, it)| is_decided(it)).map(|(intent, _)| intent.clone()));
     let returned = lost.into_iter().filter(|(_, charge)| charge.status == LostChargeStatus::Refunded);
     evidence.returned_charges = returned.map(|(intent, _)| intent).collect();
+    evidence.awaited_bank_transfers = awaited_bank_transfers(state)?;
     // The buyers at the box office are guests whom no client knows.
     let mut users = users.to_vec();
     for (id, order) in

@@ -215,13 +215,14 @@ fn replicas(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that after a quiet time every lock has ended and every payment is decided.
+/// Checks that after a quiet time every lock has ended, unless it waits for a bank transfer.
 fn nothing_left_open(evidence: &Evidence) -> Vec<String> {
+    let is_overdue = |order: &String| !evidence.awaited_bank_transfers.contains(order);
     let live = evidence
         .orders
         .iter()
-        .filter(|(_, order)| order.live)
+        .filter(|(id, order)| order.live && is_overdue(id))
         .map(|(id, _)| format!("order {id} still holds its lock"));
-    let locked = evidence.tickets.iter().filter(|(_, end)| end.locked_by.is_some());
+    let locked = evidence.tickets.iter().filter(|(_, end)| end.locked_by.as_ref().is_some_and(is_overdue));
     live.chain(locked.map(|(id, end)| format!("ticket {id} is still locked by {:?}", end.locked_by))).collect()
 }

@@ -4,10 +4,12 @@ use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::{Errands, Program, Schedule};
 
+const DURATION_MS: u64 = 8_000;
+
 /// Returns the virtual milliseconds and the text of each event of a run that passes.
-fn events(duration_ms: u64) -> Vec<(u64, String)> {
+fn events(script: &str, duration_ms: u64) -> Vec<(u64, String)> {
     let mut schedule = Schedule::plain(1, duration_ms);
-    schedule.workload.errands = Some(Errands { scripts: vec!["sellers".into()], ..Errands::default() });
+    schedule.workload.errands = Some(Errands { scripts: vec![script.into()], ..Errands::default() });
     schedule.cluster.services = Some(vec![Program::Payments]);
     let report = run(&schedule, true);
     assert_eq!(report.class, Class::Passed, "{:#?}", report.findings);
@@ -19,14 +21,20 @@ fn last_ms(events: &[(u64, String)], words: &str) -> Option<u64> {
     events.iter().rfind(|(_, text)| text.contains(words)).map(|(ms, _)| *ms)
 }
 
+/// Runs a script again, and ends the run at the last event with `words`, before the one with `next`.
+fn end_between(script: &str, words: &str, next: &str) {
+    let whole = events(script, DURATION_MS);
+    let began_ms = last_ms(&whole, "everything is healed").expect("an end") - DURATION_MS;
+    let cut = events(script, last_ms(&whole, words).expect("the event") - began_ms);
+    assert!(last_ms(&cut, next) < last_ms(&cut, words), "the run has not ended in the errand");
+}
+
 #[test]
 fn a_refund_that_waits_for_an_approval_is_no_failure() {
-    const DURATION_MS: u64 = 8_000;
-    let (refund, approval) = ("/refund {} got 202", "/approve-refunds");
-    let whole = events(DURATION_MS);
-    let began_ms = last_ms(&whole, "everything is healed").expect("an end") - DURATION_MS;
-    let refunded_ms = last_ms(&whole, refund).expect("a refund");
+    end_between("sellers", "/refund {} got 202", "/approve-refunds");
+}
 
-    let cut = events(refunded_ms - began_ms);
-    assert!(last_ms(&cut, approval) < last_ms(&cut, refund), "the run ends between a refund and its approval");
+#[test]
+fn a_lock_that_waits_for_a_bank_transfer_is_no_failure() {
+    end_between("prices", "/bank-transfer  got 200", "\"total\": 40} got 2");
 }
