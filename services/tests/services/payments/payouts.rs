@@ -118,6 +118,17 @@ async fn a_restored_request_is_closed_unsent_and_a_lost_transfer_is_recorded() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_lost_transfer_is_recorded_although_no_request_is_open() {
+    let (mut shop, request) = Shop::with_request().await;
+    shop.serve(ProviderKind::StripeTest).await;
+    let lost = NewTransfer { payout: PayoutId(lost_id()), amount_minor: 500, ..request };
+    shop.payouts().transfer("lost", key(Service::Payments).key_id(), &lost).await.unwrap();
+    shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    shop.serve(ProviderKind::StripeTest).await;
+    assert_eq!(shop.balance().await["paidOut"], 25);
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_request_of_a_banned_seller_is_closed_unsent() {
     let (mut shop, request) = Shop::with_request().await;
     shop.world.as_system(Command::BanUser { user: request.seller }).await;
