@@ -305,6 +305,8 @@ features! {
     DayTickets = 11,
     /// Buyers pay by a transfer to the bank account of an organiser.
     BankTransfers = 11,
+    /// A change of a show's times keeps the dates of its day tickets, unless the whole show moves.
+    KeptDays = 12,
 }
 
 impl Feature {
@@ -323,7 +325,7 @@ pub struct Versions {
 
 impl Versions {
     /// The versions of this build, as it is shipped.
-    pub const SHIPPED: Versions = Versions { min: 1, max: 11 };
+    pub const SHIPPED: Versions = Versions { min: 1, max: 12 };
 
     pub fn contains(&self, version: Version) -> bool {
         (self.min..=self.max).contains(&version)

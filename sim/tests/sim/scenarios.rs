@@ -109,12 +109,12 @@ const TELL: &[(&str, &[&str])] = &[
     ("broker-loses-what-is-past-its-day", &["operator removes LEDGER"]),
     (
         "newcomer-of-an-older-build",
-        &["operator raises the version: Ok(Ok(12))", "operator of n3 hears that its build is too old"],
+        &["operator raises the version: Ok(Ok(13))", "operator of n3 hears that its build is too old"],
     ),
     (
         "newcomer-goes-back-to-an-older-build",
         &[
-            "n3 stops: the cluster is at version 12, and this build knows versions 1 to 11",
+            "n3 stops: the cluster is at version 13, and this build knows versions 1 to 12",
             "puts the newer build back on n3",
         ],
     ),
@@ -125,12 +125,12 @@ const TELL: &[(&str, &[&str])] = &[
     ("bits-flip-on-the-wire", &[" damaged"]),
     ("voter-is-cut-off-as-it-votes", &["at after_vote_save", " lost"]),
     ("half-open-connections", &[" lost"]),
-    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(12))"]),
+    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(13))"]),
     (
         "downgrade-after-the-raise",
         &[
-            "operator raises the version: Ok(Ok(12))",
-            "is at version 12, and this build knows versions 1 to 11",
+            "operator raises the version: Ok(Ok(13))",
+            "is at version 13, and this build knows versions 1 to 12",
             "puts the newer build back",
         ],
     ),
