@@ -208,6 +208,8 @@ pub enum Field {
     AddOn,
     /// The categories of a gate.
     GateCategories,
+    /// The first day of a show, from which the days of locked or sold tickets count.
+    FirstDay,
 }
 
 /// What is wrong with a segment of a seating plan.

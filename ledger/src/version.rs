@@ -307,6 +307,14 @@ features! {
     BankTransfers = 11,
     /// A change of a show's times keeps the dates of its day tickets, unless the whole show moves.
     KeptDays = 12,
+    /// A move to an earlier start shortens the deadlines of bank transfers, and a buyer is not erased while one waits.
+    TransfersBeforeStart = 12,
+    /// A confirmation needs a buyer's required answers, and its repetition the same values.
+    CheckedConfirmations = 12,
+    /// A price with tickets is not replaced by a new one with a limit in one change.
+    RenamedPrices = 12,
+    /// A buyer with many orders keeps the names and answers in those for coming shows.
+    KeptNames = 12,
 }
 
 impl Feature {

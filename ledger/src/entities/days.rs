@@ -1,6 +1,6 @@
 //! The days of a show, and those on which a ticket admits. Since version 11 of the cluster.
 //!
-//! Days are numbered from the start of the show, so they follow it in a move.
+//! Days are numbered from the start of the show, so they follow a move of the whole show.
 
 use serde::{Deserialize, Serialize};
 
@@ -37,6 +37,11 @@ impl Days {
 
     pub fn count(self) -> u32 {
         self.0.count_ones()
+    }
+
+    /// Returns the same dates in a show whose first day is `later` days later. `None` if one has no number there.
+    pub(crate) fn counted_from(self, later: i64) -> Option<Days> {
+        Days::of(self.numbers().map(|number| u32::try_from(i64::from(number) - later).unwrap_or(0)))
     }
 
     pub fn overlap(self, other: Days) -> bool {

@@ -17,6 +17,16 @@ impl Show {
         self.day_number(u64::MAX)
     }
 
+    /// Returns by how many days the first day of `changed` is later than this show's.
+    pub(crate) fn days_until_start_of(&self, changed: &Show) -> i64 {
+        // A show of one day has no break of its own, and the breaks of two can differ by summer time.
+        let first_day_ms = |show: &Show, other: &Show| {
+            let break_ms = if show.day_count() > 1 { show } else { other }.extras.day_break_ms % DAY_MS;
+            show.details.starts_ms as i64 - ((show.details.starts_ms + DAY_MS - break_ms) % DAY_MS) as i64
+        };
+        (first_day_ms(changed, self) - first_day_ms(self, changed) + DAY_MS as i64 / 2).div_euclid(DAY_MS as i64)
+    }
+
     /// Returns the times of those of these days that the show has.
     pub fn day_spans(&self, days: Days) -> Vec<DaySpan> {
         let (starts_ms, ends_ms, count) = (self.details.starts_ms, self.extras.ends_ms, self.day_count());

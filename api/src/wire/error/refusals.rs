@@ -227,6 +227,7 @@ fn field_name(field: Field) -> &'static str {
         Field::Doors => "doorsAt",
         Field::Street => "address",
         Field::Ends | Field::NamedDay => "endsAt",
+        Field::FirstDay => "startsAt",
         Field::Days => "days",
         Field::GateCategories => "categoryIds",
         Field::Order => "orderId",

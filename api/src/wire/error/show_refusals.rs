@@ -118,6 +118,9 @@ fn rule(field: Field) -> Option<String> {
         Field::Move => "A move needs another start, venue or city".into(),
         Field::Days => "Only a standing category can name days, and only days that its show has".into(),
         Field::NamedDay => "A category admits on a day that the show would no longer have".into(),
+        Field::FirstDay => "Day tickets count from the first day, and some are sold, locked or waited for. \
+            Move the start and the end together, or add days at the end"
+            .into(),
         Field::AddOn => "A ticket and an add-on cannot be exchanged for each other".into(),
         Field::GateCategories => "Name one or more of the show's categories, each once".into(),
         Field::Ends => "The end must be after the start".into(),

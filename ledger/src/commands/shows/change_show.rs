@@ -16,6 +16,7 @@
 //! - Since version 9, it can replace the show's questions. A published show hides those that are left out.
 //! - Since version 11, it can set the capacity that standing categories share. `days.rs` has the rules.
 //! - Since version 11, it can set the terms of bank transfers. Orders that await one keep their deadlines.
+//! - Since version 12, the job of a move shortens those deadlines that are after the new start.
 //! - `other_dates.rs` has what the other dates get.
 //!
 //! Stories: "a new name is a correction", "a new city is a move", "all coming dates change or none",
@@ -53,6 +54,7 @@ struct Checked {
     tagged: ChangeFields,
     /// What the show stores, with the hidden ones.
     questions: Option<Vec<Question>>,
+    days: days::Renumbered,
     /// The deadline for refunds, if the change is a move.
     refunds_end_ms: Option<u64>,
 }
@@ -146,7 +148,7 @@ fn check<S: Write>(
     }
     check_show(details)?;
     check_extras(&date.extras, starts_ms)?;
-    days::check_show(entry, (id, show), &date, tagged.capacity.flatten())?;
+    let days = days::check_show(entry, (id, show), &date, tagged.capacity.flatten())?;
     let bank_terms = tagged.bank_transfer.flatten().filter(|terms| Some(*terms) != show.bank_terms());
     entry.check_bank_terms(show.organiser.unwrap_or_default(), bank_terms)?;
     let has_other_name = is_published && normalised(&was.name) != normalised(&details.name);
@@ -174,7 +176,7 @@ fn check<S: Write>(
         let end_ms = show.move_refunds_end_ms(starts_ms, wanted_ms, now_ms);
         refunds_end_ms = Some(end_ms.ok_or(Refusal::Invalid { field: Field::RefundsUntil })?);
     }
-    Ok(Checked { id, is_published, date, is_renamed, is_corrected, tagged, questions, refunds_end_ms })
+    Ok(Checked { id, is_published, date, is_renamed, is_corrected, tagged, questions, days, refunds_end_ms })
 }
 
 /// Checks that a date does not become the same show as one that changes with it.
@@ -199,9 +201,13 @@ fn adapt_categories<S: Write>(entry: &mut Entry<S>, checked: &Checked) -> Result
     let start = Shift { from_ms: show.details.starts_ms, to_ms: checked.date.details.starts_ms };
     let in_zone =
         |ms: u64| tagged.times_in_zone.as_ref().and_then(|it| it.get(&ms)).map_or(ms, |new| TIME_MS_MAX.min(*new));
+    let now_ms = entry.now_ms();
     for id in &show.categories {
         let old = entry.category_required(*id)?;
         let mut new = old.clone();
+        if let Some(days) = checked.days.get(id) {
+            (new.days, new.days_changed_ms) = (Some(*days), Some(now_ms));
+        }
         new.tax_rate = tagged.tax_rate.filter(|_| old.tax_rate == show.tax_rate()).unwrap_or(old.tax_rate);
         for price in &mut new.prices {
             let follows = price.rules.follows_start(start.from_ms);

@@ -75,6 +75,10 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     let (show, details) = saved(&visit, &id).await?;
     let result = match Details::read(&form, &details).map(|details| details.with_tax_rate(&form)) {
         Ok(Details(mut body)) => {
+            // An end that followed the start would move the sold days, although the form shows the old one.
+            if show.has_day_tickets() && body.get("startsAt").is_some() && body.get("endsAt").is_none() {
+                body["endsAt"] = details.0["endsAt"].clone();
+            }
             body[OTHER_EVENT] = (!form.get(OTHER_EVENT).is_empty()).into();
             body[CORRECTION] = (!form.get(CORRECTION).is_empty()).into();
             body["saleFollowsStart"] = (visit.version.has_following_sales() || !all_dates::is_chosen(&form)).into();

@@ -39,7 +39,10 @@ async fn an_organiser_sets_days_and_a_buyer_sees_them() {
     let pass = buyer.get(&wallet).await.html;
     assert_eq!(pass.matches("Ends Sun 6 Jul").count(), 1, "only the add-on has the end of the whole show");
     organiser.get(&format!("{manage}/guests")).await.is(200).has("<b>Sat 5 Jul</b>");
-    organiser.get(&format!("{manage}/edit")).await.is(200).has("Day tickets count from the start");
+    let edit = format!("{manage}/edit");
+    let place = [("name", "Folk Days"), ("venue", "Park"), ("timeZone", "Europe/Berlin")];
+    let from_thursday = [&place[..], &[("startsAt", "2031-07-03T14:00"), ("endsAt", "2031-07-06T23:00")]].concat();
+    organiser.submit(&edit, &edit, &from_thursday).await.is(400).has("Day tickets count from the first day");
     let calendar = buyer.get(&format!("{wallet}/calendar.ics")).await.is(200);
     calendar.has("DTSTART:20310705T030000Z").has("DTEND:20310706T030000Z");
 }
