@@ -69,7 +69,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(users::show), Need::SignIn, Load::Exempt)
         .route(routes!(users::erase_guest), Need::SignIn, Load::Exempt)
         .takes_if_match()
-        .errors(&["not_a_guest"])
+        .errors(&["awaits_bank_transfer not_a_guest"])
         .route(routes!(users::ban), Need::SignIn, Load::Exempt)
         .takes_if_match()
         .route(routes!(users::unban), Need::SignIn, Load::Exempt)

@@ -103,6 +103,12 @@ impl BankTransfer {
         (self.pay_by_ms + GRACE_MS).min(starts_ms.saturating_sub(DAY_MS)).max(self.pay_by_ms)
     }
 
+    /// Returns the transfer of a show that was brought forward to `starts_ms`. Its buyer keeps a day, if the show leaves one.
+    pub(crate) fn due_before(self, starts_ms: u64, now_ms: u64) -> BankTransfer {
+        let latest_ms = starts_ms.saturating_sub(DAY_MS + GRACE_MS).max(now_ms + DAY_MS).min(starts_ms);
+        BankTransfer { pay_by_ms: self.pay_by_ms.min(latest_ms), ..self }
+    }
+
     /// Returns what has changed since `before`.
     pub(crate) fn step_since(&self, before: Option<BankTransfer>) -> Option<BankStep> {
         let Some(before) = before.filter(|before| before.addresses == self.addresses) else {

@@ -1695,6 +1695,7 @@ error-wrong_password = Das Passwort ist falsch.
 error-email_required = Geben Sie Ihre E-Mail-Adresse ein.
 error-email_not_proven = Öffnen Sie zuerst den Link in der E-Mail zu Ihrer Bestellung.
 error-link_invalid = Dieser Link ist unvollständig, verbraucht oder abgelaufen.
+error-awaits_bank_transfer = Eine Bestellung wartet auf Ihre Überweisung. Warten Sie auf die Tickets, oder stornieren Sie die Bestellung, wenn Sie noch nichts überwiesen haben.
 error-balance_open = Ihr Konto hat noch einen Saldo oder ein Ticket zu senden.
 error-organiser_has_sales = Sie haben eine kommende Veranstaltung mit verkauften Tickets.
 error-refunds_owed = Ihre Käufer warten noch auf Erstattungen.

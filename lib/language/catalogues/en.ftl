@@ -1688,6 +1688,7 @@ error-wrong_password = The password is wrong.
 error-email_required = Enter your email address.
 error-email_not_proven = Open the link in the email about your order first.
 error-link_invalid = This link is incomplete, used or expired.
+error-awaits_bank_transfer = An order waits for your bank transfer. Wait for its tickets, or cancel it if you have sent no money.
 error-balance_open = Your account still has a balance, or a ticket to send.
 error-organiser_has_sales = You organise a coming event with sold tickets.
 error-refunds_owed = Your buyers still wait for refunds.

@@ -1699,6 +1699,7 @@ error-wrong_password = La contraseña es incorrecta.
 error-email_required = Escribe tu correo.
 error-email_not_proven = Abre primero el enlace del correo de tu pedido.
 error-link_invalid = Este enlace está incompleto, usado o caducado.
+error-awaits_bank_transfer = Un pedido espera tu transferencia. Espera las entradas o cancélalo si aún no has enviado el dinero.
 error-balance_open = Tu cuenta aún tiene saldo o una entrada por enviar.
 error-organiser_has_sales = Organizas un evento futuro con entradas vendidas.
 error-refunds_owed = Tus compradores aún esperan reembolsos.

@@ -64,7 +64,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(account::show), Need::SignIn, Load::Exempt)
         .route(routes!(account::erase), Need::SignIn, Load::Exempt)
         .takes_if_match()
-        .errors(&["balance_open email_not_proven organiser_has_sales refunds_owed wrong_password"])
+        .errors(&["awaits_bank_transfer balance_open email_not_proven organiser_has_sales refunds_owed wrong_password"])
         .route(routes!(account::change_email), Need::SignIn, Load::Exempt)
         .takes_if_match()
         .errors(&["email_in_use too_many_requests wrong_password"])

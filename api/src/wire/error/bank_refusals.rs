@@ -40,7 +40,7 @@ pub(super) fn status_and_message(refusal: &BankRefusal) -> (StatusCode, &'static
             (StatusCode::FORBIDDEN, "The shop's operator has not allowed this organiser to take bank transfers")
         }
         BankRefusal::NotAvailable(obstacle) => (StatusCode::CONFLICT, obstacle_message(obstacle)),
-        BankRefusal::Awaited => (StatusCode::CONFLICT, "This order waits for a bank transfer"),
+        BankRefusal::Awaited => (StatusCode::CONFLICT, "An order waits for its bank transfer"),
         BankRefusal::RepaymentDue => (
             StatusCode::CONFLICT,
             "The money of this order is to be repaid; set that amount to 0 before you confirm it",

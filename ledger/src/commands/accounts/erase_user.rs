@@ -8,6 +8,7 @@
 //!   erased before that show is cancelled. Since version 8, no seller is erased while they owe a refund.
 //! - Since version 10, the guests of ended holds with the same address are erased too. The user must have proved the
 //!   address, or an operator must erase them.
+//! - Since version 12, nobody is erased while an order of theirs waits for a bank transfer, which may be on its way.
 //! - Live orders are cancelled. Orders and tickets remain, under an id without a name. Nobody can lock the user's
 //!   tickets, as with a banned seller.
 //!
@@ -18,7 +19,7 @@ use crate::entities::{CancelReason, LeftReason, Personal};
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::event::EventType;
 use crate::id::{OrderId, UserId};
-use crate::outcome::{Refusal, Reply};
+use crate::outcome::{BankRefusal, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -33,10 +34,23 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
     entry.check_no_sold_show(id)?;
     entry.check_owes_nothing(id)?;
     entry.check_balances_settled(id)?;
+    if entry.has(Feature::TransfersBeforeStart) {
+        check_no_bank_transfer(entry, id)?;
+    }
     if entry.has(Feature::HoldChanges) && (entry.user_required(id)?.verified || caller.user() != Ok(id)) {
         erase_ended_holds(entry, id)?;
     }
     erase(entry, id)
+}
+
+fn check_no_bank_transfer<S: Write>(entry: &mut Entry<S>, id: UserId) -> Result<(), Stop> {
+    for lock in entry.locks_of(id)? {
+        let order = entry.order_required(lock)?;
+        if order.awaits_bank_transfer() && order.deadline_ms > entry.now_ms() {
+            return Err(BankRefusal::Awaited.into());
+        }
+    }
+    Ok(())
 }
 
 /// Erases the other guests of a user's address who have nothing but a hold that has ended. No link leads to them.

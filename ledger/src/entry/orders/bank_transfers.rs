@@ -1,7 +1,8 @@
 //! Keeps the orders that are paid by bank transfer: their indexes, their reminders, and the money that goes back. Since
 //! version 11 of the cluster.
 //!
-//! Stories: "bank transfers follow their show", "a restore loses the confirmation of a transfer".
+//! Stories: "bank transfers follow their show", "a restore loses the confirmation of a transfer",
+//! "an earlier start shortens bank transfers".
 
 use crate::entities::{BankAccess, BankTerms, BankTransfer, Order, Payment, PaymentStatus};
 use crate::entry::{Entry, Stop};
@@ -107,6 +108,16 @@ impl<S: Write> Entry<'_, S> {
             self.update_ticket(line.ticket, &mut ticket, Some(id), |ticket| ticket.tagged.awaits_transfer = Some(()))?;
         }
         Ok(())
+    }
+
+    /// Ends the lock of a bank transfer at the start of its show at the latest. Money may be on its way, so it ends no sooner.
+    pub fn end_bank_transfer_by(&mut self, id: OrderId, order: &mut Order, starts_ms: u64) -> Result<(), StoreError> {
+        let Some(transfer) = order.bank_transfer().filter(|_| order.deadline_ms > starts_ms) else { return Ok(()) };
+        let transfer = transfer.due_before(starts_ms, self.now_ms());
+        self.update_order(id, order, EventType::OrderUpdated, |order| {
+            order.tagged.bank_transfer = Some(transfer);
+            order.deadline_ms = starts_ms;
+        })
     }
 
     /// Changes the money that goes back for an ended order, and lists the order while it is owed any.

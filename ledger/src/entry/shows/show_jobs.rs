@@ -20,6 +20,7 @@ use crate::storage::keys;
 use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// The people with an interest in a sold ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -209,12 +210,17 @@ impl<S: Write> Entry<'_, S> {
         self.next_keys(job, table, &prefix, limit)?.into_iter().map(ticket).collect()
     }
 
-    /// Emits a notice for each order among the next locked tickets that awaits a bank transfer, at its first line.
+    /// Emits a notice for each order among the next locked tickets that awaits a bank transfer, at its first line. A
+    /// move first shortens a deadline that is after the new start.
     fn notify_unpaid(&mut self, job: &mut RunningJob, limit: usize) -> Result<usize, StoreError> {
         let tickets = self.next_tickets(job, StockClass::Locked, limit)?;
         for ticket in &tickets {
             let Holding::Locked { order: id } = self.ticket_required(*ticket)?.holding else { continue };
-            let order = self.order_required(id)?;
+            let mut order = self.order_required(id)?;
+            if job.row.kind == JobKind::Move && self.has(Feature::TransfersBeforeStart) {
+                let starts_ms = self.show_required(job.show)?.details.starts_ms;
+                self.end_bank_transfer_by(id, &mut order, starts_ms)?;
+            }
             let is_news =
                 job.row.kind != JobKind::Move || self.show_required(job.show)?.move_after(id, &order).is_some();
             if order.awaits_bank_transfer() && order.lines[0].ticket == *ticket && is_news {
