@@ -27,7 +27,7 @@ pub fn routes() -> ApiRoutes {
             "sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold too_many_tickets",
         ])
         .errors(&["order_cancelled order_complete order_expired order_not_found order_refunded payment_in_progress"])
-        .errors(&["repayment_due sale_ended"])
+        .errors(&["answers_required repayment_due sale_ended"])
         .ends_holds()
         .route(routes!(extend::extend), Need::BuyOrSell, Load::Exempt)
         .takes_if_match()

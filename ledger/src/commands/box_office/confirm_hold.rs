@@ -9,8 +9,11 @@
 //! - The address is for a hold, or for a guest who has none yet. It is ignored if the guest has another seller's tickets.
 //! - A repeated command changes nothing. One with another method or external id is rejected.
 //! - Since version 11, it confirms a bank transfer, unless its event is over or staff have recorded that its money goes back.
+//! - Since version 12, a repetition with another total or name is rejected too, and that of a hold with another address.
+//!   A buyer's own order needs its required answers, as for a payment.
 //!
-//! Stories: "a hold is confirmed or released", "a late confirmation needs free stock", "staff confirm a buyers order".
+//! Stories: "a hold is confirmed or released", "a late confirmation needs free stock", "staff confirm a buyers order",
+//! "a confirmation checks its total".
 
 use std::collections::BTreeMap;
 
@@ -19,12 +22,15 @@ use super::issue_tickets::{check_published, check_seat, checked_buyer, complete,
 use crate::command::{Confirmation, IssueFields};
 use crate::commands::accounts::set_guest_email;
 use crate::commands::payments::record_authorized::is_over;
+use crate::email;
 use crate::entities::{CancelReason, Holding, IssueMethod, Issued, Order, OrderStatus, Permission, Ticket};
 use crate::entry::{Caller, Decided, Entry, Stop, settle};
 use crate::id::{CategoryId, OrderId, ShowId};
 use crate::outcome::{BankRefusal, Closed, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
+use crate::query;
 use crate::storage::store::{StoreError, Write};
+use crate::version::Feature;
 
 /// The positions of an order's lines in each standing category.
 type StandingLines = BTreeMap<CategoryId, Vec<usize>>;
@@ -43,7 +49,8 @@ pub(crate) fn run<S: Write>(
     entry.reclaim_user(buyer)?;
     let mut order = entry.order_required(id)?;
     let is_repeated = order.issued.is_some_and(|issued| issued.method == method)
-        && (tagged.external_id.is_none() || tagged.external_id == order.tagged.external_id);
+        && (tagged.external_id.is_none() || tagged.external_id == order.tagged.external_id)
+        && !(entry.has(Feature::CheckedConfirmations) && differs(entry, &order, confirmation, &name, tagged)?);
     let is_late = match order.status {
         OrderStatus::Created => false,
         OrderStatus::Cancelled(CancelReason::Expired) => true,
@@ -53,11 +60,13 @@ pub(crate) fn run<S: Write>(
     };
     check_published(entry, show_id, &show)?;
     let tickets = confirmable_tickets(entry, (id, &order), show_id, method)?;
-    if tagged.total.is_some_and(|seen| seen.compared_with(order.total_minor(), order.currency).is_ne()) {
+    if has_other_total(&order, tagged) {
         return Err(Refusal::CounterPriceChanged { price_minor: order.total_minor(), currency: order.currency }.into());
     }
     if order.bank_transfer().is_some() {
         check_bank_transfer(entry, &order, show_id, &tickets)?;
+    } else if !order.is_hold() && entry.has(Feature::CheckedConfirmations) {
+        check_answers(entry, id, &order, &name)?;
     }
     if is_late {
         let standing = check_still_free(entry, (id, &order), show_id, &tickets)?;
@@ -84,6 +93,33 @@ pub(crate) fn run<S: Write>(
     order.tagged.confirmed_ms = Some(entry.now_ms());
     order.tagged.failed_payments = Some(std::mem::take(&mut order.payments)).filter(|failed| !failed.is_empty());
     complete(entry, id, order, Issued { method, staff })
+}
+
+/// Checks that a buyer has given the required answers. The confirmation's `name` counts as theirs.
+fn check_answers<S: Write>(entry: &mut Entry<S>, id: OrderId, order: &Order, name: &str) -> Result<(), Stop> {
+    let slots = entry.slots(id, order)?;
+    entry.check_required((id, order), &slots, None, Some(name).filter(|name| !name.is_empty()))
+}
+
+fn has_other_total(order: &Order, tagged: &IssueFields) -> bool {
+    tagged.total.is_some_and(|seen| seen.compared_with(order.total_minor(), order.currency).is_ne())
+}
+
+/// Returns whether a confirmation is for another customer than the complete order. `name` is its checked name.
+fn differs<S: Write>(
+    entry: &Entry<S>,
+    order: &Order,
+    confirmation: &Confirmation,
+    name: &str,
+    tagged: &IssueFields,
+) -> Result<bool, StoreError> {
+    let saved_name = entry.state.buyer_name(order.user, confirmation.order)?.unwrap_or_default();
+    let saved_address = query::personal(entry.state, order.user)?.map(|personal| email::folded(&personal.email));
+    // A buyer's own order may have ignored the address.
+    let address = confirmation.email.as_deref().filter(|_| order.is_hold());
+    Ok(has_other_total(order, tagged)
+        || (!name.is_empty() && name != saved_name)
+        || address.is_some_and(|address| Some(email::folded(address)) != saved_address))
 }
 
 /// Returns the ticket of each line, if all of the order's money can go to the show's organiser.

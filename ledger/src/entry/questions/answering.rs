@@ -71,18 +71,30 @@ impl<S: Write> Entry<'_, S> {
         }
         let slots = self.slots(id, order)?;
         let answered = self.check_answers((id, order), &slots, new, Answerer::User(order.user))?;
+        self.check_required((id, order), &slots, answered.rows.get(&order.user), answered.buyer_name.as_deref())?;
+        Ok(answered)
+    }
+
+    /// Checks that no required answer is missing once the buyer's row and name are replaced by those that are given.
+    pub fn check_required(
+        &self,
+        (id, order): (OrderId, &Order),
+        slots: &[Slot],
+        answers: Option<&Answers>,
+        buyer_name: Option<&str>,
+    ) -> Result<(), Stop> {
         let stored = self.state.answers(order.user, id)?;
-        let answers = answered.rows.get(&order.user).unwrap_or(&stored);
+        let answers = answers.unwrap_or(&stored);
         let mut missing = Vec::new();
         for slot in slots.iter().filter(|slot| slot.question.is_required) {
-            let is_given = match (slot.is_buyer_name, &answered.buyer_name) {
+            let is_given = match (slot.is_buyer_name, buyer_name) {
                 (true, Some(name)) => !name.is_empty(),
                 (true, None) => self.state.buyer_name(order.user, id)?.is_some(),
                 (false, _) => answers.get(&slot.question.id, slot.line).is_some(),
             };
             missing.extend((!is_given).then(|| (slot.question.id.clone(), slot.ticket)));
         }
-        if missing.is_empty() { Ok(answered) } else { Err(refuse(AnswerRefusal::Required { missing })) }
+        if missing.is_empty() { Ok(()) } else { Err(refuse(AnswerRefusal::Required { missing })) }
     }
 
     /// Checks changes of an order's answers. A value that is stored already always passes.
