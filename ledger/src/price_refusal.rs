@@ -36,4 +36,9 @@ pub enum PriceRefusal {
     },
     /// The tax rate is above 100 %.
     InvalidTaxRate,
+    /// A new price with a limit comes while one with `taken` tickets is removed, so it may be that one under a new name.
+    MayBeRenamed {
+        at: u32,
+        taken: u32,
+    },
 }

@@ -44,6 +44,11 @@ pub(super) fn status_and_message(refusal: &PriceRefusal) -> (StatusCode, &'stati
         PriceRefusal::LimitTooLow { .. } => (conflict, "The limit is below the tickets locked and sold at this price"),
         PriceRefusal::InvalidPeriod { .. } => (invalid, "The period must end after it begins"),
         PriceRefusal::InvalidCode { .. } => (invalid, "The code is blank or too long, or has hidden characters"),
+        PriceRefusal::MayBeRenamed { .. } => (
+            invalid,
+            "A price with tickets is removed, and this new one would count its limit from 0. \
+             Rename that price, or save its removal first. If somebody has just renamed it, begin again",
+        ),
         PriceRefusal::InvalidTaxRate => (invalid, "The tax rate cannot be above 100 %"),
     }
 }
@@ -54,6 +59,7 @@ pub(super) fn field(refusal: &PriceRefusal) -> Option<String> {
         PriceRefusal::LimitTooLow { at, .. } => Some(format!("prices[{at}].limit")),
         PriceRefusal::InvalidPeriod { at } => Some(format!("prices[{at}].until")),
         PriceRefusal::InvalidCode { at } => Some(format!("prices[{at}].code")),
+        PriceRefusal::MayBeRenamed { at, .. } => Some(format!("prices[{at}].name")),
         PriceRefusal::InvalidTaxRate => Some("taxRate".into()),
     }
 }
@@ -69,7 +75,9 @@ pub(super) fn with_members(error: ApiError, refusal: &PriceRefusal) -> ApiError 
                 Unavailable::Code | Unavailable::Ended => error,
             }
         }
-        PriceRefusal::LimitTooLow { taken, .. } => error.member("taken", taken),
+        PriceRefusal::LimitTooLow { taken, .. } | PriceRefusal::MayBeRenamed { taken, .. } => {
+            error.member("taken", taken)
+        }
         _ => error,
     }
 }

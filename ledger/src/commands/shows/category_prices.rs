@@ -1,6 +1,7 @@
 //! The tax rate of a category and the rules of its prices, for `put_category.rs`. Since version 7 of the cluster.
 //!
 //! - A price is recognised by its previous name, or else by its name. It then keeps its id and its count of tickets.
+//! - Since version 12, one change cannot remove a price with tickets and add one with a limit, which would be sold again.
 //! - A period ends after it begins. A limit cannot be set below the tickets that are locked or sold at its price.
 //!
 //! Story: "prices have periods limits and codes".
@@ -49,6 +50,16 @@ pub(super) fn with_rules(
         }
     }
     Ok(new)
+}
+
+/// Checks that no new price with a limit may be a removed one under another name.
+pub(super) fn check_not_renamed(old: &Category, new: &Category) -> Result<(), PriceRefusal> {
+    let is_removed = |price: &&CategoryPrice| price.taken > 0 && new.price_with_id(price.id).is_none();
+    let is_added = |price: &CategoryPrice| price.rules.limit.is_some() && old.price_with_id(price.id).is_none();
+    match (old.prices.iter().find(is_removed), new.prices.iter().position(is_added)) {
+        (Some(removed), Some(at)) => Err(PriceRefusal::MayBeRenamed { at: at as u32, taken: removed.taken }),
+        _ => Ok(()),
+    }
 }
 
 /// Returns the old price that each new one continues. No old price is continued twice.

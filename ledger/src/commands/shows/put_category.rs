@@ -7,7 +7,7 @@
 //!
 //! Story: "standing tickets are counted".
 
-use super::category_prices::with_rules;
+use super::category_prices::{check_not_renamed, with_rules};
 use super::create_show::own_show;
 use super::days;
 use crate::command::{NewCategory, PricedCategory};
@@ -22,6 +22,7 @@ use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::validate::is_name;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -85,6 +86,9 @@ pub(crate) fn check<S: Write>(
                 entry.check_show_may_sell(&show)?;
             }
             days::check_category(entry, &show, Some(category), &new)?;
+            if entry.has(Feature::RenamedPrices) {
+                check_not_renamed(&old, &new).map_err(Refusal::Price)?;
+            }
             Ok(CategoryPut::Change(category, changed(&old, new, entry.now_ms())?))
         }
     }
