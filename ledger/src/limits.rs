@@ -127,12 +127,11 @@ pub const ANSWER_CHARS_MAX: usize = 500;
 pub const ANSWERS_BYTES_MAX: usize = 16 << 10;
 /// The number of answers in one command.
 pub const ANSWERS_MAX: usize = QUESTIONS_MAX * ORDER_TICKETS_MAX;
-/// The number of orders in which one user has answers. An erasure removes them in one entry.
-pub const ANSWERED_ORDERS_PER_USER_MAX: usize = 500;
 /// The length of a buyer's name, in characters.
 pub const BUYER_NAME_CHARS_MAX: usize = 100;
-/// The number of orders in which one user has a name. An erasure removes the names in one entry.
-pub const NAMES_PER_USER_MAX: usize = 500;
+/// The number of orders in which one user has a name, and of those with answers. An erasure removes them in one entry. Since
+/// version 12, only orders for coming shows can exceed it.
+pub const NAMED_ORDERS_PER_USER_MAX: usize = 500;
 /// The time that one row of a till covers, in milliseconds. Every time zone's day begins with such a span.
 pub const TILL_SPAN_MS: u64 = 15 * 60 * 1_000;
 /// The length of a gate's name, in characters.

@@ -4,7 +4,8 @@ use std::ops::RangeInclusive;
 
 use holdfast_ledger::limits::*;
 use holdfast_ledger::money::PRICE_MINOR_MAX;
-use holdfast_ledger::storage::store::MemoryStore;
+use holdfast_ledger::storage::store::{MemoryStore, Order, Read};
+use holdfast_ledger::storage::tables::Table;
 
 use crate::story::{DAY_MS, Story};
 
@@ -282,4 +283,34 @@ fn an_expired_invitation_makes_room() {
     assert_rejected(story, &format!("advance {}ms\n{}", left_ms - 1, invite(STAFF_MAX)), "too_many_staff");
     assert_accepted(story, &format!("advance 1ms\n{}", invite(STAFF_MAX)));
     assert_rejected(story, "ann: remove_staff r1", "invitation_not_found");
+}
+
+#[test]
+fn only_the_name_in_an_order_for_a_past_show_makes_room() {
+    let story = &mut shop();
+    assert_accepted(
+        story,
+        r#"version newest
+policy cooldown_after=0
+ann: create_show "Soon" starts="20:00:00"
+ann: category s2 "Floor" price=0 capacity=1
+ann: publish s2
+ann: create_show "Free" starts="2400:00:00" limit=1000
+ann: category s3 "Floor" price=0 capacity=1000
+ann: publish s3
+bob: buyer_name o1 Bob"#,
+    );
+    let buy = |story: &mut Story<MemoryStore>, show: &str, order: usize| {
+        assert_accepted(story, &format!("bob: best {show} 1\nbob: confirm o{order}\nbob: buyer_name o{order} Bob"));
+        story.state().store().range(Table::BuyerNames, &[], None, Order::Ascending, usize::MAX).unwrap()
+    };
+    buy(story, "s2", 2);
+    let names = (3..=NAMED_ORDERS_PER_USER_MAX + 1).map(|order| buy(story, "s3", order)).last().unwrap();
+    assert_eq!(names.len(), NAMED_ORDERS_PER_USER_MAX + 1);
+
+    assert_accepted(story, "advance 24h");
+    let later = buy(story, "s3", NAMED_ORDERS_PER_USER_MAX + 2);
+    assert_eq!((later.len(), &later[0], &later[1]), (names.len(), &names[0], &names[2]));
+    assert_accepted(story, "bob: erase bob");
+    assert_eq!(story.state().store().range(Table::BuyerNames, &[], None, Order::Ascending, 1).unwrap(), []);
 }

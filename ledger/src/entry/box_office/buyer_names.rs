@@ -5,12 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use crate::entities::{Order, User};
+use crate::entities::{Order, OrderStatus, User};
 use crate::entry::Entry;
 use crate::folding::folded;
 use crate::id::{OrderId, ShowId, UserId};
-use crate::limits::{BUYER_NAME_CHARS_MAX, NAMES_PER_USER_MAX, WORD_BYTES_MAX, WORDS_PER_NAME_MAX};
+use crate::limits::{BUYER_NAME_CHARS_MAX, NAMED_ORDERS_PER_USER_MAX, WORD_BYTES_MAX, WORDS_PER_NAME_MAX};
 use crate::outcome::{Field, Refusal};
+use crate::show_times::USUAL_LENGTH_MS;
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError, Write};
@@ -69,7 +70,7 @@ impl<S: Read> State<S> {
 
     /// Returns the orders in which a user has a name, the oldest first.
     pub(crate) fn named_orders(&self, user: UserId) -> Result<Vec<OrderId>, StoreError> {
-        Ok(self.ids_under(Table::BuyerNames, user.as_bytes(), NAMES_PER_USER_MAX)?.into_iter().map(OrderId).collect())
+        Ok(self.ids_under(Table::BuyerNames, user.as_bytes(), usize::MAX)?.into_iter().map(OrderId).collect())
     }
 }
 
@@ -79,21 +80,44 @@ impl<S: Write> Entry<'_, S> {
         Ok(!self.has(Feature::ErasedNames) || !self.user_required(user)?.erased)
     }
 
-    /// Sets the name that a user has in an order, or removes it if `name` is empty. A user with as many names as
-    /// allowed loses that of their oldest order.
+    /// Sets the name that a user has in an order, or removes it if `name` is empty. It may replace that of an
+    /// [old order](Entry::order_to_forget).
     pub fn set_buyer_name(&mut self, user: UserId, id: OrderId, name: &str) -> Result<(), StoreError> {
         self.remove_buyer_name(user, id)?;
         if name.is_empty() || !self.may_have_name(user)? {
             return Ok(());
         }
-        let named = self.state.named_orders(user)?;
-        if named.len() >= NAMES_PER_USER_MAX {
-            self.remove_buyer_name(user, named[0])?;
+        if let Some(old) = self.order_to_forget(Table::BuyerNames, user)? {
+            self.remove_buyer_name(user, old)?;
         }
         for key in name_keys(id, &self.order_required(id)?, name) {
             self.state.set_mark(Table::OrdersByName, &key, true)?;
         }
         self.state.insert(Table::BuyerNames, &keys::pair(user.0, id.0), &name.to_string())
+    }
+
+    /// Returns the order that makes room if a user has too many rows in a table of names or answers: the oldest one. Since
+    /// version 12, it must have ended or be for past shows, so that the rest is bounded only by the user's tickets.
+    pub fn order_to_forget(&mut self, table: Table, user: UserId) -> Result<Option<OrderId>, StoreError> {
+        let oldest = self.state.ids_under(table, user.as_bytes(), NAMED_ORDERS_PER_USER_MAX)?;
+        if oldest.len() < NAMED_ORDERS_PER_USER_MAX {
+            return Ok(None);
+        }
+        for id in oldest.into_iter().map(OrderId) {
+            if !self.has(Feature::KeptNames) || !self.is_for_coming_show(id)? {
+                return Ok(Some(id));
+            }
+        }
+        Ok(None)
+    }
+
+    fn is_for_coming_show(&mut self, id: OrderId) -> Result<bool, StoreError> {
+        let (order, now_ms) = (self.order_required(id)?, self.now_ms());
+        let mut is_coming = false;
+        for show in order.shows.iter().filter(|_| !matches!(order.status, OrderStatus::Cancelled(_))) {
+            is_coming |= self.show_required(*show)?.lasts_until_ms() + USUAL_LENGTH_MS > now_ms;
+        }
+        Ok(is_coming)
     }
 
     /// Removes the name that a user has in an order, and returns it.

@@ -6,7 +6,6 @@ use crate::entities::{Answers, Order};
 use crate::entry::Entry;
 use crate::entry::box_office::buyer_names::{name_words, word_prefix};
 use crate::id::{OrderId, ShowId, TicketId, UserId};
-use crate::limits::ANSWERED_ORDERS_PER_USER_MAX;
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError, Write};
@@ -28,13 +27,13 @@ impl<S: Read> State<S> {
 
     /// Returns the orders in which a user has answers, the oldest first.
     pub(crate) fn answered_orders(&self, user: UserId) -> Result<Vec<OrderId>, StoreError> {
-        let ids = self.ids_under(Table::Answers, user.as_bytes(), ANSWERED_ORDERS_PER_USER_MAX)?;
+        let ids = self.ids_under(Table::Answers, user.as_bytes(), usize::MAX)?;
         Ok(ids.into_iter().map(OrderId).collect())
     }
 }
 
 impl<S: Write> Entry<'_, S> {
-    /// Replaces what a user has answered in an order. A user with as many rows as allowed loses that of their oldest order.
+    /// Replaces what a user has answered in an order. It may replace the row of an [old order](Entry::order_to_forget).
     pub fn put_answers(
         &mut self,
         user: UserId,
@@ -46,9 +45,8 @@ impl<S: Write> Entry<'_, S> {
         if answers.given.is_empty() {
             return Ok(());
         }
-        let answered = self.state.answered_orders(user)?;
-        if answered.len() >= ANSWERED_ORDERS_PER_USER_MAX {
-            self.remove_answers(user, answered[0])?;
+        if let Some(old) = self.order_to_forget(Table::Answers, user)? {
+            self.remove_answers(user, old)?;
         }
         let answers = Answers { shows: order.shows.clone(), ..answers };
         for key in answer_keys(user, id, &answers) {
