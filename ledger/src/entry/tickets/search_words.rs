@@ -95,7 +95,8 @@ impl<S: Write> Entry<'_, S> {
         for word in before.iter().filter(|word| !after.contains(word)) {
             self.state.set_mark(Table::TicketsByWord, &keys::word(word, id.0), false)?;
         }
-        for word in after.iter().filter(|word| !before.contains(word)) {
+        // A build with other tables of Unicode may not have indexed a word that stays.
+        for word in after.iter().filter(|_| before != after) {
             self.state.set_mark(Table::TicketsByWord, &keys::word(word, id.0), true)?;
         }
         Ok(())
@@ -272,6 +273,23 @@ mod tests {
             market.state.remove(table, &keys[0]).unwrap();
         }
         market.ask(&seller, Command::WithdrawTicket { ticket });
+        assert_eq!(check_invariants(&market.state), Ok(()));
+    }
+
+    #[test]
+    fn an_edit_indexes_the_words_that_an_earlier_build_has_missed() {
+        let mut market = Market::newest();
+        let seller = market.seller.clone();
+        let ticket = market.sell(&seller, "ij kl", 9);
+        market.state.remove(Table::TicketsByWord, &keys::word("ij", ticket.0)).unwrap();
+        let edit = Command::EditTicket {
+            ticket,
+            version: None,
+            title: "ij mn".into(),
+            price: crate::money::Decimal { digits: 20, decimals: 0 },
+            details: None,
+        };
+        market.ask(&seller, edit);
         assert_eq!(check_invariants(&market.state), Ok(()));
     }
 
