@@ -253,6 +253,20 @@ async fn answers_that_change_the_columns_double_no_ticket() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_later_list_that_is_read_without_its_barcodes_doubles_no_ticket() {
+    let mut show = room(9).await;
+    let text = "name,Koodi\nAda,K1001\nBo,K1002\n";
+    counts(send(&mut show, json!({"text": text, "columns": {"barcode": "Koodi"}})).await);
+    let later = format!("{text}Cy,K1003\n");
+    assert_eq!(counts(send(&mut show, json!({"text": later, "expectedTickets": 3})).await), [2, 1, 0, 0]);
+    assert_eq!(counts(import(&mut show, &later).await), [3, 0, 0, 0]);
+    assert_eq!(counts(import(&mut show, "name,Koodi\nDi,K1001\n").await), [0, 1, 0, 0], "another buyer's number");
+    let numbered = json!({"text": "order,name,Koodi\n7,Eve,K2001\n", "columns": {"barcode": "Koodi"}});
+    counts(send(&mut show, numbered).await);
+    assert_eq!(counts(import(&mut show, "order,name,Koodi\n7,Eva,K2001\n").await), [1, 0, 0, 0], "a corrected name");
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_earlier_import_is_listed_and_undone_without_its_file() {
     let (mut show, mut other) = (room(9).await, room(9).await);
     let emailed = "order,email,quantity\n1,ada@example.com,2\n";

@@ -1,6 +1,6 @@
 //! The barcodes in a cell, and the search for the one that the user has scanned.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use super::fields::Field;
 use super::header::{BARCODE_CHARS, Header};
@@ -10,6 +10,8 @@ use crate::file::{Cell, Row, cells};
 
 /// The number of lines by which columns with the same barcode are compared.
 const COMPARED_LINES: usize = 1_000;
+/// The most unread columns in which the barcodes of an earlier import are looked for.
+const OTHER_COLUMNS_MAX: usize = 8;
 
 /// Returns the number of an order or a barcode, with the leading zeros that a workbook displays.
 pub(super) fn code(cell: &Cell) -> &str {
@@ -63,6 +65,27 @@ pub(super) fn column_of(header: &Header, rows: &[Row], sample: &str) -> Option<(
     let is_several = |row: &Row| row.cell(at).text().len() > 2 * sample.len() - 1 && is_list(code(row.cell(at)));
     let has_lists = listed(sample).count() == 1 && rows.iter().any(is_several);
     Some((at, if has_lists { Field::Barcodes } else { Field::Barcode }))
+}
+
+/// Gives each ticket the values of its line's unread columns that could be barcodes. A column must have no value twice.
+pub(super) fn add_other_codes(header: &Header, rows: &[Row], sales: &mut [Sale]) {
+    let cell =
+        |sale: &Sale, at: usize| Some(code(rows[rows.binary_search_by_key(&sale.line, |row| row.line).ok()?].cell(at)));
+    let is_code = |text: &&str| BARCODE_CHARS.contains(&text.len());
+    let has_codes = |at: &usize| {
+        let mut lines = HashMap::new();
+        let mut codes = sales.iter().filter(|sale| sale.is_valid()).take(COMPARED_LINES);
+        codes.all(|sale| {
+            cell(sale, *at).filter(is_code).is_none_or(|it| *lines.entry(it).or_insert(sale.line) == sale.line)
+        }) && !lines.is_empty()
+    };
+    let unread = (0..header.0.len()).filter(|at| header.0[*at].1.is_none());
+    let columns: Vec<usize> = unread.filter(has_codes).take(OTHER_COLUMNS_MAX).collect();
+    for sale in sales {
+        let cells = columns.iter().filter_map(|at| cell(sale, *at)).filter(is_code);
+        let codes = cells.flat_map(|text| if is_list(text) { listed(text).collect() } else { vec![text] });
+        sale.other_codes = codes.map(String::from).collect();
+    }
 }
 
 /// Returns the first line and the column that have a barcode as a part of a longer text, such as the end of a link.

@@ -22,6 +22,7 @@ pub fn read(bytes: &[u8], run: &Run, options: &Options, limits: Limits) -> Resul
     let (mut list, headers) = read_editions(&usual, better.as_ref(), run, &options)?;
     list.is_other_sheet = better.is_some();
     if options.may_be_imported {
+        barcodes::add_other_codes(&headers[0], &sheet.rows, &mut list.sales);
         list.usual_readings =
             usual_readings(&usual, if better.is_some() { Vec::new() } else { headers }, run, &options);
     }

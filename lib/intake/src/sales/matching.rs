@@ -1,7 +1,7 @@
 //! Gives each ticket of a list its place and its key, and finds the ticket that an earlier import has made of it.
 //!
-//! A ticket is looked for under its own key, then as one that was imported without its barcode, and then under the key
-//! of the list's other readings. The last two find each stored ticket for one line only.
+//! A ticket is looked for under its own key, then as one that was imported without its barcode, then under the key of the
+//! list's other readings, and last by the unread codes of its line. All but the first find each stored ticket for one line only.
 
 use std::collections::{HashMap, HashSet};
 
@@ -44,6 +44,8 @@ pub struct Matched {
     pub known: Option<Known>,
     /// The key that it would have without its barcode. `None` if it has none.
     bare_key: Option<ImportKey>,
+    /// The keys that its other codes would give it.
+    other_keys: Vec<ImportKey>,
     /// The same for all tickets of one order or buyer, and one place.
     group: ImportKey,
 }
@@ -133,6 +135,7 @@ fn keyed(show: ShowId, house: &House, mut sales: Vec<Sale>, source: Option<&str>
         Matched {
             key: barcode.unwrap_or(bare_key),
             bare_key: barcode.and(Some(bare_key)),
+            other_keys: sale.other_codes.iter().map(|code| ImportKey::of_barcode(show, code)).collect(),
             group,
             known: None,
             sale,
@@ -176,7 +179,8 @@ impl Matching {
     /// Returns the keys under which the date may have the list's tickets.
     pub fn keys(&self) -> Vec<ImportKey> {
         let keys = self.tickets.iter().chain(&self.others).flat_map(|it| [Some(it.key), it.bare_key]);
-        let mut keys: Vec<ImportKey> = keys.flatten().collect();
+        let mut keys: Vec<ImportKey> =
+            keys.flatten().chain(self.tickets.iter().flat_map(|it| it.other_keys.iter().copied())).collect();
         keys.sort_unstable();
         keys.dedup();
         keys
@@ -195,6 +199,7 @@ impl Matching {
         }
         self.find_without_barcodes(stored, &mut taken);
         self.find_of_other_reading(stored, &mut taken);
+        self.find_by_other_codes(stored, &mut taken);
         self.compare_known(stored);
         let mut of_others = self.others.iter().filter(|_| self.is_other_sheet).filter_map(|it| stored.get(&it.key));
         if let Some(Stored { buyer, .. }) = of_others.find(|it| it.ticket.held.is_some() && !taken.contains(&it.id())) {
@@ -249,6 +254,21 @@ impl Matching {
                     break;
                 }
             }
+        }
+    }
+
+    /// Finds tickets whose barcode is in a column that is not read now. Two lists can have the same numbers, so the ticket
+    /// must have the line's order number, or not be for another buyer.
+    fn find_by_other_codes(&mut self, stored: &HashMap<ImportKey, Stored>, taken: &mut HashSet<(TicketId, OrderId)>) {
+        for ticket in self.tickets.iter_mut().filter(|it| it.known.is_none()) {
+            let buyer = ticket.buyer_id();
+            let found = ticket.other_keys.iter().filter_map(|key| Some((*key, stored.get(key)?)));
+            let is_own = |it: &Stored| {
+                let has_order = ticket.sale.order.as_ref() == Some(&it.buyer.order);
+                has_order || buyer.is_empty() || [buyer.as_str(), ""].contains(&it.buyer_id().as_str())
+            };
+            let mut own = found.filter(|(_, it)| is_own(it));
+            ticket.known = own.find(|(_, it)| taken.insert(it.id())).map(|(key, it)| it.known(key));
         }
     }
 

@@ -34,7 +34,7 @@ pub struct Options {
     pub expected_tickets: Option<usize>,
     /// The barcode of one valid ticket.
     pub sample_barcode: Option<String>,
-    /// The file may have been imported without these choices, so it is read in that way too.
+    /// The file may have been imported with other choices, so it is read in those ways too.
     pub may_be_imported: bool,
     /// Only the tickets are needed, without notes and warnings.
     pub is_only_for_keys: bool,
@@ -58,6 +58,8 @@ pub struct Sale {
     pub date: usize,
     pub order: Option<String>,
     pub barcode: Option<String>,
+    /// The codes of its line that are not read as barcodes, but that an earlier import may have read so.
+    pub other_codes: Vec<String>,
     /// Empty if the line has none.
     pub name: String,
     pub email: Option<String>,

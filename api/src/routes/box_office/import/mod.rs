@@ -131,7 +131,7 @@ async fn plan(
     let user = Some(caller.signed_in.user);
     let (notify, assigns_seats, source) = (request.notify, request.assigns_seats, request.source.clone());
     let (is_guided, expected) = (request.is_guided(), request.options.expected_tickets);
-    request.options.may_be_imported = is_guided && dates::have_sales(app, dates).await?;
+    request.options.may_be_imported = dates::have_sales(app, dates).await?;
     let read = move || {
         let list = request.read(&run)?;
         let has_dates = list.columns.iter().any(|(field, _)| *field == Field::Shared(Column::StartsAt));
