@@ -281,8 +281,7 @@ impl Production {
             "refundsEndAt": at(day_ms - 7 * DAY_MS, "12:00"),
         });
         if self.name == FESTIVAL.name {
-            let end = json!(at(day_ms + 2 * DAY_MS, "23:00"));
-            (details["endsAt"], details["saleEndsAt"]) = (end.clone(), end);
+            details["endsAt"] = json!(at(day_ms + 2 * DAY_MS, "23:00"));
             details["capacity"] = json!(FESTIVAL_CAPACITY);
         }
         details

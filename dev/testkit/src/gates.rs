@@ -28,7 +28,7 @@ pub async fn festival(organiser: &Client) -> (Show, [String; 4]) {
     // A day begins at 05:00, so the venue is where it is about noon.
     let zone = format!("Etc/GMT{:+}", (clock::now_ms() / 3_600_000 % 24) as i64 - 12);
     let end = rfc3339(clock::now_ms() + 50 * 3_600_000);
-    let members = json!({"startsAt": tonight(), "endsAt": end, "saleEndsAt": end, "timeZone": zone, "capacity": 3});
+    let members = json!({"startsAt": tonight(), "endsAt": end, "timeZone": zone, "capacity": 3});
     let (mut show, mut ids) = (Show::draft(organiser, members).await, Vec::new());
     for (name, days) in [("Pass", Value::Null), ("First", json!([1])), ("Second", json!([2])), ("Workshop", json!([]))]
     {

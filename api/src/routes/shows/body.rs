@@ -4,13 +4,14 @@ use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{ChangeFields, DateDetails, ShowChange};
 use holdfast_ledger::entities::{
-    BankTerms, Question, Show, ShowDetails, ShowFields, ShowStatus, TaxRate, TaxRateError,
+    BankTerms, Question, Show, ShowDetails, ShowExtras, ShowFields, ShowStatus, TaxRate, TaxRateError,
 };
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{
     CAPACITY_MAX, DAYS_TO_PAY_MAX, DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX,
 };
 use holdfast_ledger::money::Currency;
+use holdfast_ledger::show_times::lasts_several_days;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -110,7 +111,7 @@ pub struct ShowBody<'a> {
     /// `saleStartsAt` is sent too. Other dates keep their sales. With `allDates`, it requires cluster version 11.
     #[schema(value_type = Option<bool>)]
     sale_follows_start: Raw<'a>,
-    /// Without it, the sale ends when the show starts.
+    /// Without it, the sale ends when the show starts. A show of several days gets its `endsAt`, and the sale follows that.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     sale_ends_at: Raw<'a>,
@@ -126,7 +127,7 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     refunds_end_at: Raw<'a>,
-    /// Without it, transfers and resale end when the show starts.
+    /// Without it, transfers and resale end when the show starts. A show of several days gets its `endsAt`, as for the sale.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     transfers_end_at: Raw<'a>,
@@ -174,6 +175,9 @@ impl ShowBody<'_> {
         }
         let currency = errors.require(self.currency(), "currency", "Currency must be an ISO 4217 code such as USD");
         let mut date = self.applied_to_date(DateDetails::default(), false, &mut errors);
+        let end_ms = end_of_festival(&date.details, &date.extras);
+        date.details.sale_ends_ms = date.details.sale_ends_ms.or(end_ms);
+        date.details.transfers_end_ms = date.details.transfers_end_ms.or(end_ms);
         let mut questions = questions::read(self.questions, &[], &mut errors).filter(|questions| !questions.is_empty());
         // A copy of a show that has only the flag needs no newer cluster.
         date.extras.asks_name |= questions.take_if(|questions| *questions == [Question::implied()]).is_some();
@@ -194,6 +198,16 @@ impl ShowBody<'_> {
         let saved = DateDetails { details: show.details.clone(), extras: show.extras.clone(), production: None };
         let is_correction = errors.flag(self.is_correction, "isCorrection");
         let mut date = self.applied_to_date(saved, is_correction, &mut errors);
+        let old_end_ms = end_of_festival(&show.details, &show.extras);
+        let end_ms = end_of_festival(&date.details, &date.extras);
+        for (sent, saved_ms, ms) in [
+            (self.sale_ends_at, show.details.sale_ends_ms, &mut date.details.sale_ends_ms),
+            (self.transfers_end_at, show.details.transfers_end_ms, &mut date.details.transfers_end_ms),
+        ] {
+            if sent.is_none() && saved_ms == old_end_ms {
+                *ms = end_ms;
+            }
+        }
         let follows = errors.flag(self.sale_follows_start, "saleFollowsStart") && self.sale_starts_at.is_none();
         let moved_sale_ms = following_sale_ms(show, date.details.starts_ms, now_ms).filter(|_| follows);
         date.details.sale_starts_ms = moved_sale_ms.or(date.details.sale_starts_ms);
@@ -327,6 +341,11 @@ impl ShowBody<'_> {
         details.transfers_end_ms = time(self.transfers_end_at, "transfersEndAt", shifted(details.transfers_end_ms));
         details.sale_starts_ms = time(self.sale_starts_at, "saleStartsAt", details.sale_starts_ms);
     }
+}
+
+/// Returns the end of a show of several days, until which its tickets are sold and passed on by default.
+fn end_of_festival(details: &ShowDetails, extras: &ShowExtras) -> Option<u64> {
+    extras.ends_ms.filter(|ends_ms| lasts_several_days(details.starts_ms, *ends_ms))
 }
 
 /// Returns the start of a sale that follows its show to `starts_ms`. `None` if it stays.

@@ -119,6 +119,23 @@ async fn a_new_name_is_on_tickets_and_orders_and_a_new_city_is_a_move() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_festival_is_sold_and_passed_on_until_its_end_unless_its_organiser_says_otherwise() {
+    let times = json!({"startsAt": in_hours(100), "endsAt": in_hours(150)});
+    let mut show = Show::draft(&Client::new().await, times).await;
+    let ends = |show: Value| ["saleEndsAt", "transfersEndAt"].map(|field| show[field] == show["endsAt"]);
+    assert_eq!(ends(read(&mut show).await), [true, true]);
+    for (change, follow) in [
+        (json!({"endsAt": in_hours(170)}), [true, true]),
+        (json!({"saleEndsAt": null}), [false, true]),
+        (json!({"endsAt": in_hours(190)}), [false, true]),
+        (json!({"endsAt": in_hours(103)}), [false, false]),
+        (json!({"endsAt": in_hours(150)}), [true, true]),
+    ] {
+        assert_eq!(ends(show.send("PATCH", "", change.clone()).await.is(200).body), follow, "{change}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_festival_admits_on_its_second_day_and_once_on_each() {
     let (organiser, buyer) = (Client::new().await, Client::new().await);
     for ends in [None, Some(in_hours(40))] {

@@ -2,7 +2,6 @@
 
 use holdfast_intake::moment::{self, Zone};
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::show_times::lasts_several_days;
 use serde_json::{Value, json};
 
 use super::bank_terms;
@@ -87,12 +86,6 @@ impl Details {
         for name in FOLLOWING.into_iter().filter(|name| form.get(name).is_empty()) {
             new.0[name] = copied.0[name].clone();
         }
-        // An event of several days is sold and passed on until its end, unless the form says otherwise.
-        if new.ms("endsAt").is_some_and(|ends| new.ms(STARTS).is_none_or(|starts| lasts_several_days(starts, ends))) {
-            for name in ["saleEndsAt", deadline::TRANSFERS.member] {
-                new.0[name] = new.0[if new.0[name].is_null() { "endsAt" } else { name }].clone();
-            }
-        }
         new.0["productionId"] = like.0["productionId"].clone();
         let is_kept = |it: &&Value| !form.get(ASKS_NAME).is_empty() || it["kind"] != "name" || it["per"] != "order";
         new.0["questions"] = like.0["questions"].as_array().into_iter().flatten().filter(is_kept).cloned().collect();
@@ -140,7 +133,12 @@ impl Details {
         }
         let no_start = || PageError::field(STARTS, "required", "Enter the date and time of the start");
         let starts_ms = time_field::read(form, STARTS, Some(&zone), saved.ms(STARTS))?.ok_or_else(no_start)?;
-        for deadline in DEADLINES {
+        // A deadline at the end of the show follows that end.
+        let is_at_end = |deadline: &&Deadline| {
+            let end = deadline::choice(saved.ms("endsAt"), saved.ms(STARTS).unwrap_or_default());
+            !end.is_empty() && form.get(deadline.field) == end && saved.ms(deadline.member) == saved.ms("endsAt")
+        };
+        for deadline in DEADLINES.into_iter().filter(|deadline| !is_at_end(deadline)) {
             body[deadline.member] = json!(deadline.read(form, starts_ms)?.and_then(moment::rfc3339));
         }
         Ok(Details(body))
