@@ -3,6 +3,7 @@
 //! A store may hold the backups of several clusters: those before a restore, a rehearsal, or one with the wrong
 //! settings. Names order the backups of one cluster only. A cluster is *superseded* by one that was restored from it,
 //! unless it has made a backup since. An operator can also [give a cluster up](super::given_up) for a relative.
+//! After a [`takeover`], the replaced cluster's later writes no longer count.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,10 +12,11 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_raft::archive::Position;
 
 use super::given_up::{self, GivenUp};
-use super::lineages::{self, Origin, Parent, lineage_of};
+use super::lineages::{self, ANNOUNCED, Origin, Parent, lineage_of};
 use super::manifest::Manifest;
 use super::reused_ids::ReusedIds;
 use super::store::{Object, Store, StoredSegment};
+use super::takeover;
 use crate::failure::{ErrorCode, Exit, Failure};
 
 /// How many small objects are read at once.
@@ -57,6 +59,8 @@ pub struct Catalog {
     pub entries: Vec<Entry>,
     origins: Vec<Origin>,
     given_up: Vec<GivenUp>,
+    /// The successor of each cluster that was taken over.
+    successors: BTreeMap<String, String>,
     reused: ReusedIds,
 }
 
@@ -87,11 +91,38 @@ impl Catalog {
 
     /// Lists the store again, and reads only the manifests that are new or have changed.
     pub async fn refreshed(&self, store: &Store) -> Result<Catalog, Failure> {
-        let reads = stream::iter(store.manifests().await?).map(|object| async move {
-            let known = self.entries.binary_search_by(|entry| entry.name.cmp(&object.name)).map(|at| &self.entries[at]);
-            match known {
-                Ok(known) if known.written_ms == object.written_ms => Ok(Some(known.clone())),
-                _ => read_entry(store, object).await,
+        self.with_manifests(store, store.manifests().await?).await
+    }
+
+    /// Does the same, but reads only the newest manifests of each lineage if `cluster` has one of them. That shows its
+    /// newest backup and its successor, in a time that does not grow with the number of backups.
+    pub async fn refreshed_for(&self, store: &Store, cluster: &str) -> Result<Catalog, Failure> {
+        let all = store.manifests().await?;
+        let lineages = all.chunk_by(|one, next| lineage_of(&one.name) == lineage_of(&next.name));
+        let chosen = lineages.flat_map(|objects| {
+            let (older, newest) = objects.split_at(objects.len().saturating_sub(READS_MAX));
+            older.iter().filter(|object| self.known(object).is_some()).chain(newest).cloned()
+        });
+        let chosen: Vec<Object> = chosen.collect();
+        let is_whole = chosen.len() == all.len();
+        let catalog = self.with_manifests(store, chosen).await?;
+        if is_whole || catalog.summaries(cluster).next().is_some() {
+            return Ok(catalog);
+        }
+        catalog.with_manifests(store, all).await
+    }
+
+    /// Returns the entry of a manifest that was read, and has not changed since.
+    fn known(&self, manifest: &Object) -> Option<&Entry> {
+        let at = self.entries.binary_search_by(|entry| entry.name.cmp(&manifest.name)).ok()?;
+        Some(&self.entries[at]).filter(|entry| entry.written_ms == manifest.written_ms)
+    }
+
+    async fn with_manifests(&self, store: &Store, manifests: Vec<Object>) -> Result<Catalog, Failure> {
+        let reads = stream::iter(manifests).map(|object| async move {
+            match self.known(&object) {
+                Some(known) => Ok(Some(known.clone())),
+                None => read_entry(store, object).await,
             }
         });
         let entries: Vec<Option<Entry>> = reads.buffered(READS_MAX).try_collect().await?;
@@ -113,6 +144,7 @@ impl Catalog {
             entries,
             origins: lineages::origins(store).await?,
             given_up: given_up::read(store).await?,
+            successors: takeover::successors(store).await?,
             reused,
         })
     }
@@ -205,6 +237,24 @@ impl Catalog {
         first(one) == first(other)
     }
 
+    /// Returns a cluster and its relatives, also those without a backup.
+    pub fn family<'a>(&'a self, cluster: &'a str) -> BTreeSet<&'a str> {
+        let restored = self.origins.iter().filter_map(|origin| origin.cluster_id.as_deref());
+        let known = self.clusters().into_iter().chain(restored).chain([cluster]);
+        known.filter(|other| *other != ANNOUNCED && self.are_related(other, cluster)).collect()
+    }
+
+    /// Returns the clusters from which this one has taken over.
+    pub fn predecessors(&self, cluster: &str) -> impl Iterator<Item = &str> {
+        self.successors.iter().filter(move |(_, successor)| *successor == cluster).map(|(earlier, _)| earlier.as_str())
+    }
+
+    /// Returns whether a cluster was taken over, and one of its successors has a backup.
+    pub fn is_taken_over(&self, cluster: &str) -> bool {
+        let chain = std::iter::successors(self.successors.get(cluster), |later| self.successors.get(*later));
+        chain.take(self.successors.len()).any(|later| self.of(later).next().is_some())
+    }
+
     fn record_of(&self, cluster: &str) -> Option<&GivenUp> {
         self.given_up.iter().find(|record| record.cluster == cluster)
     }
@@ -220,12 +270,13 @@ impl Catalog {
         self.clusters().into_iter().find(|other| self.record_of(other).is_none() && goes_on(other))
     }
 
-    /// Returns the clusters that have a backup, and were not given up.
+    /// Returns the clusters that have a backup, and were neither given up nor taken over.
     fn kept(&self) -> Vec<&str> {
-        self.clusters().into_iter().filter(|cluster| self.given_up_for(cluster).is_none()).collect()
+        self.clusters().into_iter().filter(|it| self.given_up_for(it).is_none() && !self.is_taken_over(it)).collect()
     }
 
     /// Returns a cluster with backups that has replaced this one, which has written nothing to the store since.
+    /// This also finds a restore that has recorded no takeover.
     pub async fn successor(&self, store: &Store, cluster: &str) -> Result<Option<&str>, Failure> {
         let given_up = self.given_up_for(cluster).map(|kept| (kept, 0));
         let restored = self.kept().into_iter().filter_map(|later| {
@@ -238,12 +289,6 @@ impl Catalog {
             }
         }
         Ok(None)
-    }
-
-    /// Returns whether a cluster was restored or given up after its last backup. Only another one shows that it runs.
-    pub fn seems_ended(&self, cluster: &str) -> bool {
-        let mut restores = self.origins.iter().filter(|it| it.cluster_id.is_some() && it.parent.cluster_id == cluster);
-        restores.any(|origin| !self.has_parent_backed_up(origin)) || self.given_up_for(cluster).is_some()
     }
 
     /// Returns whether `later` continues `earlier`. Older builds record no restores. A cluster without a record
@@ -266,7 +311,8 @@ impl Catalog {
     /// Returns the other clusters that have backed up a state later than `since_ms`.
     pub fn others_since(&self, cluster: &str, since_ms: u64) -> Vec<&str> {
         let is_later = |other: &str| self.summaries(other).next_back().is_some_and(|last| last.time_ms > since_ms);
-        self.kept().into_iter().filter(|other| *other != cluster && is_later(other)).collect()
+        let runs = |other: &&str| *other != cluster && is_later(other) && self.given_up_for(other).is_none();
+        self.clusters().into_iter().filter(runs).collect()
     }
 
     /// Returns the time of a cluster's oldest backup.
@@ -364,12 +410,10 @@ mod tests {
     #[tokio::test]
     async fn a_cluster_is_replaced_by_a_restore_with_a_backup_unless_it_has_written_since() {
         let (dir, store) = empty_store().await;
-        let seems_ended = async || Catalog::read(&store).await.unwrap().seems_ended(A);
         put(&store, A, 0, 10, &[]).await;
         put_segment(&store, A, 11, 20).await;
-        assert!(!seems_ended().await);
         let lineage = restore(&store, A, B).await;
-        assert_eq!((successor(&store, A).await, seems_ended().await), (None, true));
+        assert_eq!(successor(&store, A).await, None);
         let of_b = put(&store, B, lineage, 21, &[]).await;
         assert_eq!((successor(&store, A).await.as_deref(), successor(&store, B).await), (Some(B), None));
         put(&store, C, restore(&store, B, C).await, 22, &[]).await;
@@ -381,11 +425,11 @@ mod tests {
         assert_eq!(successor(&store, A).await, None, "it has archived a write since");
         date(&archive, SystemTime::UNIX_EPOCH);
         put(&store, A, 0, 30, &[]).await;
-        assert_eq!((successor(&store, A).await, seems_ended().await), (None, false), "it has made a backup since");
+        assert_eq!(successor(&store, A).await, None, "it has made a backup since");
     }
 
     #[tokio::test]
-    async fn a_cluster_that_was_given_up_replaces_none_until_it_makes_a_backup() {
+    async fn a_cluster_that_was_given_up_replaces_none() {
         let (dir, store) = empty_store().await;
         let of_a = put(&store, A, 0, 10, &[]).await;
         let of_b = put(&store, B, restore(&store, A, B).await, 11, &[]).await;
@@ -393,7 +437,7 @@ mod tests {
         assert_eq!((successor(&store, A).await, successor(&store, B).await.as_deref()), (None, Some(A)));
         assert_eq!((newest(&store, None).await, newest(&store, Some(B)).await), (Ok(of_a), Ok(of_b.clone())));
         let catalog = Catalog::read(&store).await.unwrap();
-        assert!(catalog.others_since(A, 0).is_empty() && catalog.seems_ended(B));
+        assert!(catalog.others_since(A, 0).is_empty());
         assert!(catalog.are_related(B, A) && !catalog.are_related(B, C));
 
         put(&store, A, 0, 12, &[]).await;
@@ -403,6 +447,8 @@ mod tests {
         store.remove_manifest(&of_b).await.unwrap();
         assert_eq!(successor(&store, A).await, None, "the other one is pruned");
         put(&store, B, 1, 13, &[]).await;
+        // Release 0.7.0 records no takeover, and a later backup voids its record.
+        std::fs::remove_dir_all(dir.path().join("clusters")).unwrap();
         date(&dir.path().join("given-up"), SystemTime::UNIX_EPOCH);
         assert_eq!((successor(&store, A).await, newest(&store, None).await), (None, Err(Exit::Usage)));
     }
@@ -418,6 +464,22 @@ mod tests {
         given_up::record(&store, &[C], A).await.unwrap();
         assert_eq!(Catalog::read(&store).await.unwrap().heads(), [A]);
         assert_eq!(successor(&store, A).await, None);
+    }
+
+    #[tokio::test]
+    async fn a_successor_is_found_without_reading_old_manifests() {
+        let (_dir, store) = empty_store().await;
+        put(&store, C, 0, 1, &[]).await;
+        for index in 2..=40 {
+            put(&store, A, 0, index, &[]).await;
+        }
+        put(&store, B, restore(&store, A, B).await, 41, &[]).await;
+        let catalog = Catalog::default().refreshed_for(&store, A).await.unwrap();
+        assert_eq!((catalog.entries.len(), catalog.successor(&store, A).await), (READS_MAX + 1, Ok(Some(B))));
+        assert_eq!(catalog.summaries(A).next_back().unwrap().index, 40);
+        let whole = catalog.refreshed_for(&store, C).await.unwrap();
+        assert_eq!(whole.of(C).count(), 1, "its backup is not among the newest");
+        assert_eq!(whole.refreshed_for(&store, A).await.unwrap().entries.len(), 41, "nothing that was read is dropped");
     }
 
     #[tokio::test]

@@ -1,11 +1,17 @@
 //! Copying a snapshot into a store.
 
+use std::time::Duration;
+
 use super::manifest::Manifest;
 use super::marks::{self, Mark, RENEWAL_INTERVAL};
 use super::reused_ids;
 use super::source::Source;
 use super::store::Store;
 use crate::failure::{Exit, Failure};
+
+/// How often a store is listed until it shows a new backup, and the interval.
+const LISTINGS_MAX: u32 = 5;
+const LISTING_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The files that the store did not have yet.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -59,7 +65,20 @@ async fn copy_all(
     let again = copy_missing(source, store, manifest, mark).await?;
     copied.files += again.files;
     copied.bytes += again.bytes;
+    check_listed(store, &name).await?;
     Ok((name, copied))
+}
+
+/// Fails unless the store lists a backup, because a restore would not find it. The listing also completes the index.
+async fn check_listed(store: &Store, name: &str) -> Result<(), Failure> {
+    for _ in 0..LISTINGS_MAX {
+        let listed = store.manifests().await?;
+        if listed.iter().any(|manifest| manifest.name == name) {
+            return store.change_index(|index| index.extend(listed.into_iter().map(|manifest| manifest.name))).await;
+        }
+        tokio::time::sleep(LISTING_INTERVAL).await;
+    }
+    Err(Failure::unreachable(format!("{}: the store has accepted backup {name}, but does not list it", store.name())))
 }
 
 async fn copy_missing(

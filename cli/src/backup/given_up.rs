@@ -2,11 +2,13 @@
 //!
 //! A restore shows that a cluster has replaced its parent. It does not show that an operator has gone back to the
 //! parent, or has chosen one of two restores. Removing the other cluster's backups would, but that cannot be undone.
-//! The [catalog](super::catalog::Catalog::given_up_for) decides whether a record still holds.
+//! The [catalog](super::catalog::Catalog::given_up_for) decides whether a record still holds. It is a [`takeover`] that
+//! stops a running cluster.
 
 use std::collections::BTreeSet;
 
 use super::store::Store;
+use super::takeover;
 use crate::failure::Failure;
 
 const GIVEN_UP: &str = "given-up";
@@ -35,6 +37,7 @@ pub async fn read(store: &Store) -> Result<Vec<GivenUp>, Failure> {
 /// Records that `kept` goes on, and the `others` do not, nor the clusters that were given up for one of them. This
 /// replaces earlier records about any of those.
 pub async fn record(store: &Store, others: &[&str], kept: &str) -> Result<(), Failure> {
+    takeover::record(store, others, kept).await?;
     let earlier = read(store).await?;
     let heirless = earlier.iter().filter(|record| others.contains(&record.kept.as_str()));
     let mut given_up: BTreeSet<&str> = heirless.map(|record| record.cluster.as_str()).collect();

@@ -18,6 +18,9 @@ const UNCLAIMED_CHOICES: u16 = 1_000;
 /// How far `--lineage` may be above the next free one. Lineages are never used again, so a typo must not use them up.
 const SKIPPED_MAX: u16 = 5_000;
 
+/// Stands for the new cluster in the record of a restore that is only announced.
+pub const ANNOUNCED: &str = "announced";
+
 /// The cluster that a new one continues.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Parent {
@@ -125,6 +128,14 @@ impl Claim<'_> {
         let Some(path) = &self.path else { return Ok(()) };
         let origin = Origin { cluster_id: cluster_id.map(str::to_string), parent: self.parent.clone(), written_ms: 0 };
         self.store.put(path, serde_json::to_vec_pretty(&origin).expect("a record is plain JSON")).await
+    }
+
+    /// Shows the restore to the parent before it is made. A running leader of release 0.7.0 then makes a backup.
+    pub async fn announce(&self) -> Result<(), Failure> {
+        match self.path {
+            Some(_) => self.write(Some(ANNOUNCED)).await,
+            None => Err(Failure::cannot_start(format!("{} is read-only", self.store.name()))),
+        }
     }
 
     /// Records which cluster has got the lineage. Without that, it never prunes its parent's backups.

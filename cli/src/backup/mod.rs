@@ -27,6 +27,7 @@ pub mod restore;
 mod reused_ids;
 pub mod source;
 pub mod store;
+pub mod takeover;
 
 pub use manifest::{HeldView, described};
 pub use store::Store;

@@ -124,12 +124,12 @@ async fn choose_backup(store: &Store, catalog: &Catalog, wanted: Wanted<'_>) -> 
     Ok(entry.name.clone())
 }
 
-/// Fails if a cluster that `cluster` was restored from has archived writes since. Then `cluster` may be a rehearsal,
-/// although the other one has not made its next backup yet.
+/// Fails if a cluster that `cluster` was restored from has archived writes since, and was not taken over. Then
+/// `cluster` may be a rehearsal, although the other one has not made its next backup yet.
 async fn check_ancestors_ended(store: &Store, catalog: &Catalog, cluster: &str) -> Result<(), Failure> {
     for origin in catalog.superseded_ancestors(cluster) {
         let parent = &origin.parent.cluster_id;
-        if catalog.has_parent_written(store, origin, 0).await? {
+        if !catalog.is_taken_over(parent) && catalog.has_parent_written(store, origin, 0).await? {
             let message = format!(
                 "{}: cluster {cluster} was restored from cluster {parent}, which has archived writes since; choose one \
                  with --cluster",

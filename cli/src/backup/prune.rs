@@ -92,11 +92,21 @@ async fn remove(
     }
     // A backup that finishes meanwhile writes its manifest before it removes its mark.
     let mut remaining = marks::in_progress(store).await.map_err(|failure| unknown_files(&failure))?;
-    let found = finished_backups(store, catalog, &gone).await?;
+    let mut listed: BTreeSet<String> = catalog.entries.iter().map(|entry| entry.name.clone()).collect();
+    listed.extend(store.manifests().await?.into_iter().map(|object| object.name));
+    let found = finished_backups(store, &listed, &gone).await?;
+    // Listings that leave out one backup may leave out others, which the index lacks too.
+    let is_short = found.iter().any(|(name, manifest)| manifest.is_some() && !listed.contains(name))
+        || listed.is_empty() && !store.has_index().await?;
     if began.is_some() {
         store.change_index(|index| update(index, &found)).await?;
     }
-    remaining.extend(found.into_values().flatten());
+    let kept = kept.iter().map(|entry| entry.name.clone()).collect();
+    if is_short {
+        tracing::warn!("no file is removed, because the store may not have listed all its backups");
+        return Ok(Pruned { kept, removed, files: 0, bytes: 0, segments: 0, segment_bytes: 0 });
+    }
+    remaining.extend(found.values().flatten().cloned());
     let needed: BTreeSet<&String> =
         remaining.iter().flat_map(|backup| &backup.files).map(|file| &file.sha256).collect();
     let (mut files, mut bytes) = (0, 0);
@@ -106,6 +116,8 @@ async fn remove(
         }
         match began {
             Some(began) if began.elapsed() > PRUNING_MAX => break,
+            // A backup whose mark was not listed has finished. It has copied again what was removed until then.
+            Some(_) if store.index().await?.iter().any(|name| !found.contains_key(name)) => break,
             Some(_) => store.remove(&blob.path).await?,
             None => {}
         }
@@ -117,8 +129,8 @@ async fn remove(
     if let Some(began) = began {
         segments = prune_archive::remove(store, segments, began).await?;
     }
-    let (segment_bytes, kept) = (segments.iter().map(|it| it.bytes).sum(), kept.iter().map(|it| it.name.clone()));
-    Ok(Pruned { kept: kept.collect(), removed, files, bytes, segments: segments.len(), segment_bytes })
+    let segment_bytes = segments.iter().map(|it| it.bytes).sum();
+    Ok(Pruned { kept, removed, files, bytes, segments: segments.len(), segment_bytes })
 }
 
 /// Returns the backups that the cluster may remove, newest first.
@@ -150,15 +162,16 @@ async fn is_good(store: &Store, name: &str) -> Result<bool, Failure> {
     Ok(true)
 }
 
-/// Reads every backup that a listing or the index names. Those that are `removed` or do not exist have no manifest.
+/// Reads every backup that is `listed`, in the index, or drilled. Those that are `removed` or do not exist have no
+/// manifest.
 async fn finished_backups(
     store: &Store,
-    catalog: &Catalog,
+    listed: &BTreeSet<String>,
     removed: &BTreeSet<&String>,
 ) -> Result<BTreeMap<String, Option<Manifest>>, Failure> {
     let mut names = store.index().await?;
-    names.extend(catalog.entries.iter().map(|entry| entry.name.clone()));
-    names.extend(store.manifests().await?.into_iter().map(|object| object.name));
+    names.extend(listed.iter().cloned());
+    names.extend(marks::drills(store).await?.into_iter().map(|drill| drill.name));
     let mut found = BTreeMap::new();
     for name in names {
         let read = if removed.contains(&name) { Ok(None) } else { store.manifest(&name).await };

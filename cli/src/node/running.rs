@@ -163,7 +163,11 @@ impl Running {
             Backups::start(self.node.clone(), schedule, data.clone(), digest_file.is_some(), status)
         });
         if let Some(backups) = &backups {
-            backups.await_comparison().await;
+            tokio::select! {
+                biased;
+                end = self.ended(stopped.as_mut()) => return Ok(end),
+                () = backups.await_comparison() => {}
+            }
         }
         let mut tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;
         let of_proxy = self.settings.proxy_cert.clone();

@@ -173,12 +173,10 @@ impl<'a> Archiving<'a> {
         Ok(serde_json::from_str(&output_of(self.program, &[&["backup"], args, &["--json"]].concat())?)?)
     }
 
-    /// Restores from `store`, removes the result, and returns the command's output.
+    /// Restores from `store` in a drill, which a running cluster allows, and returns the command's output.
     fn restore(&self, store: &str, args: &[&str]) -> Outcome<Value> {
-        let data = self.dir.join("restored").display().to_string();
-        let restored = self.backup(&[&["restore", "--from", store, "--data", &data], args].concat())?;
-        fs::remove_dir_all(data)?;
-        Ok(restored)
+        let scratch = self.dir.display().to_string();
+        self.backup(&[&["drill", "--no-record", "--from", store, "--scratch", &scratch], args].concat())
     }
 
     async fn wait_until_archived(&self, index: u64) -> Outcome<()> {

@@ -14,7 +14,7 @@ use crate::backup::manifest::FileView;
 use crate::failure::{Exit, Failure};
 use crate::hex::hex;
 
-const BLOBS: &str = "blobs";
+pub(super) const BLOBS: &str = "blobs";
 /// The maximum size of a backup file, in bytes.
 pub const FILE_BYTES_MAX: u64 = 64 << 30;
 /// Larger files use a multipart upload with parts of this size, in bytes. S3 accepts at most 10,000 parts.

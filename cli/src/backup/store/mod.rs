@@ -9,10 +9,11 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
-use futures_util::stream::StreamExt;
+use futures_util::{FutureExt, StreamExt};
 use object_store::path::Path;
-use object_store::{Error, ObjectStore, ObjectStoreExt};
+use object_store::{Error, ObjectMeta, ObjectStore, ObjectStoreExt};
 
+use self::bucket::Bucket;
 use super::manifest::Manifest;
 use crate::failure::{Exit, Failure};
 
@@ -40,6 +41,8 @@ const SMALL_BYTES_MAX: u64 = 64 << 20;
 #[derive(Clone)]
 pub struct Store {
     objects: Arc<dyn ObjectStore>,
+    /// `None` for a directory.
+    bucket: Option<Bucket>,
     /// The location, as typed.
     name: String,
     timeout: Duration,
@@ -83,21 +86,23 @@ impl Store {
     }
 
     pub async fn open_with_timeout(place: &str, create: bool, timeout: Duration) -> Result<Store, Failure> {
-        let objects = match bucket::is_bucket(place) {
-            true => bucket::from_env(place)?,
-            false => {
-                let path = place.to_string();
-                let opening = tokio::task::spawn_blocking(move || directory::open(&path, create));
-                let opened = tokio::time::timeout(timeout, opening).await.map_err(|_| timed_out(place, timeout))?;
-                opened.map_err(|error| Failure::cannot_start(format!("{place}: {error}")))??
-            }
-        };
-        Ok(Store { objects, name: place.into(), timeout })
+        if bucket::is_bucket(place) {
+            return Ok(Store::in_bucket(bucket::from_env(place)?, place, timeout));
+        }
+        let path = place.to_string();
+        let opening = tokio::task::spawn_blocking(move || directory::open(&path, create));
+        let opened = tokio::time::timeout(timeout, opening).await.map_err(|_| timed_out(place, timeout))?;
+        let objects = opened.map_err(|error| Failure::cannot_start(format!("{place}: {error}")))??;
+        Ok(Store { objects, bucket: None, name: place.into(), timeout })
+    }
+
+    fn in_bucket(bucket: Bucket, place: &str, timeout: Duration) -> Store {
+        Store { objects: bucket.objects(), bucket: Some(bucket), name: place.into(), timeout }
     }
 
     /// Opens a bucket with these `AWS_*` variables in place of the process's own.
     pub fn open_bucket(place: &str, variables: &BTreeMap<String, String>, timeout: Duration) -> Result<Store, Failure> {
-        Ok(Store { objects: bucket::from_variables(place, variables)?, name: place.into(), timeout })
+        Ok(Store::in_bucket(bucket::from_variables(place, variables)?, place, timeout))
     }
 
     /// Returns the location, as typed.
@@ -134,9 +139,8 @@ impl Store {
 
     /// Returns the objects directly in a directory of the store, in the order of their names.
     pub async fn list(&self, directory: &str) -> Result<Vec<Object>, Failure> {
-        let mut listed = self.objects.list(Some(&Path::from(directory)));
         let mut objects = Vec::new();
-        while let Some(meta) = self.call(self.timeout, async { listed.next().await.transpose() }).await? {
+        for meta in self.list_below(directory).await? {
             let (path, file) = (meta.location.to_string(), meta.location.filename().unwrap_or_default());
             if path == format!("{directory}/{file}") {
                 let name = file.trim_suffix(".json").to_string();
@@ -146,6 +150,19 @@ impl Store {
         }
         objects.sort_by(|one, other| one.name.cmp(&other.name));
         Ok(objects)
+    }
+
+    async fn list_below(&self, directory: &str) -> Result<Vec<ObjectMeta>, Failure> {
+        let (mut listed, mut objects) = (self.objects.list(Some(&Path::from(directory))), Vec::new());
+        loop {
+            match (self.call(self.timeout, listed.next().map(Ok)).await?, &self.bucket) {
+                (None, _) => return Ok(objects),
+                (Some(Err(Error::InvalidPath { .. })), Some(bucket)) => {
+                    return self.call(self.transfer_timeout(), bucket.list_regular(directory)).await;
+                }
+                (Some(meta), _) => objects.push(meta.map_err(|error| self.failed(&error))?),
+            }
+        }
     }
 
     /// Returns the content of a small object; `None` if it does not exist.

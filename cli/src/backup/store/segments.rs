@@ -9,7 +9,7 @@ use object_store::{ObjectMeta, ObjectStoreExt};
 use super::Store;
 use crate::failure::Failure;
 
-const ARCHIVE: &str = "archive";
+pub(super) const ARCHIVE: &str = "archive";
 
 /// A segment in a listing.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,6 +46,12 @@ impl Store {
         // Some servers ignore an offset that names no object.
         segments.retain(|segment| segment.name.last >= from);
         Ok(segments)
+    }
+
+    /// Returns whether a cluster has a log archive.
+    pub async fn has_segments(&self, cluster_id: &str) -> Result<bool, Failure> {
+        let mut listed = self.objects.list(Some(&Path::from(format!("{ARCHIVE}/{cluster_id}"))));
+        Ok(self.call(self.timeout, async { listed.next().await.transpose() }).await?.is_some())
     }
 
     /// Returns the segments of all clusters.

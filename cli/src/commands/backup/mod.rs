@@ -36,7 +36,8 @@ pub enum BackupCommand {
     List(StoreArgs),
     /// Read a whole backup and compare all checksums
     Verify(FromArgs),
-    /// Make a new cluster of one node from a backup and the log archive, in an empty directory
+    /// Make a new cluster of one node from a backup and the log archive, in an empty directory; it replaces the old
+    /// cluster, and is rejected while that runs
     Restore(restore::RestoreArgs),
     /// Restore a backup and the log archive into a temporary directory, compare the state's hash, and check all invariants
     Drill(drill::DrillArgs),

@@ -6,15 +6,16 @@ use clap::Args;
 use serde_json::json;
 
 use super::StoreArgs;
-use crate::backup::Store;
 use crate::backup::catalog::{Catalog, time};
 use crate::backup::prune::{Retention, UNFINISHED, prune};
-use crate::failure::Failure;
+use crate::backup::{Store, takeover};
+use crate::failure::{Exit, Failure};
 use crate::terminal::Consent;
 
 #[derive(Debug, Args)]
 pub struct PruneArgs {
-    /// Number of good backups to keep; 0 removes all backups of the cluster that --cluster names
+    /// Number of good backups to keep; 0 removes all backups of the cluster that --cluster names, and lets the cluster
+    /// that it has replaced sell again
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=100_000))]
     keep: u32,
     /// Cluster whose backups are removed, by its id or the beginning of it; required if the store has several
@@ -39,7 +40,11 @@ pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
     }
     let store = Store::open(&args.store.from, false).await?;
     let catalog = Catalog::read(&store).await?;
-    let cluster = catalog.choose(&store, args.cluster.as_deref())?;
+    let cluster = match args.cluster.as_deref() {
+        // A cluster that has taken over may have no backup yet.
+        Some(id) if args.keep == 0 && catalog.predecessors(id).next().is_some() => Some(id),
+        wanted => catalog.choose(&store, wanted)?,
+    };
     let retention = Retention { cluster, keep: args.keep as usize, unfinished: Duration::from_secs(args.unfinished_s) };
     if !args.dry_run && args.consent.is_needed(args.store.json) {
         let removed = prune(&store, &catalog, retention, true).await?.removed;
@@ -50,6 +55,18 @@ pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
         loss(&catalog, &removed).into_iter().try_for_each(|loss| args.consent.ask(false, &format!("{loss} Go on?")))?;
     }
     let pruned = prune(&store, &catalog, retention, args.dry_run).await?;
+    if let Some(cluster) = cluster.filter(|_| args.keep == 0 && !args.dry_run) {
+        match takeover::hand_back(&store, &catalog, cluster).await {
+            Err(failure) if failure.exit == Exit::Refused => {
+                say_aside!("Cluster {cluster} still runs, so the clusters that it has replaced stay stopped.");
+            }
+            freed => {
+                for earlier in freed? {
+                    say_aside!("Cluster {earlier} may sell again in its place, once its nodes are restarted.");
+                }
+            }
+        }
+    }
     if args.store.json {
         say!(
             "{}",

@@ -12,6 +12,7 @@ use crate::backup::catalog::time;
 use crate::backup::lineages;
 use crate::backup::plan::Plan;
 use crate::backup::restore::{RECONCILE, REVOCATIONS, Unpacked, check_empty, raise_lineage, unpack};
+use crate::backup::takeover::Silence;
 use crate::commands::certs;
 use crate::data_dir::leftovers::Leftovers;
 use crate::failure::Failure;
@@ -22,7 +23,8 @@ pub struct RestoreArgs {
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     data: PathBuf,
     /// Lineage of the new cluster, above that of every earlier restore [default: the next one that the store has not
-    /// recorded, or a random higher one if the store is read-only]
+    /// recorded, or a random higher one if the store is read-only]. With it, a read-only store is accepted although it
+    /// cannot stop the old servers
     #[arg(long, value_name = "N")]
     lineage: Option<u16>,
     #[command(flatten)]
@@ -35,11 +37,17 @@ pub async fn run(args: &RestoreArgs) -> Result<(), Failure> {
     let Plan { name, manifest, .. } = &plan;
     let (_data_dir, leftovers) = Leftovers::take(&args.data)?;
     check_empty(&args.data)?;
+    // The operator hears of a gap before the wait and the download.
+    plan.check_reach(&store).await?;
     let parent = plan.catalog.parent(plan.cluster(), manifest.lineage);
     let claim = lineages::claim(&store, parent, args.lineage).await?;
     let lineage = claim.lineage;
     let restored = async {
+        let silence =
+            Silence::confirm(&store, &plan.catalog, plan.cluster(), Some(&claim), args.lineage.is_some()).await?;
         let unpacked = unpack(&store, &plan, lineage, &args.data).await?;
+        // The directory cannot serve before the old cluster is told to stop.
+        silence.take_over(&format!("{:032x}", unpacked.founded.member_id.cluster_id)).await?;
         raise_lineage(&args.data, &unpacked.founded).await.map(|()| unpacked)
     };
     let Unpacked { founded, entries, segments, verified_index, replay_time } = match restored.await {

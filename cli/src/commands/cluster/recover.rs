@@ -23,6 +23,7 @@ use serde_json::json;
 use crate::backup::archive::Archive;
 use crate::backup::catalog::{Catalog, time};
 use crate::backup::restore::{RECONCILE, raise_lineage};
+use crate::backup::takeover::Silence;
 use crate::backup::{Store, lineages};
 use crate::commands::certs;
 use crate::data_dir::{DataDir, offline};
@@ -43,8 +44,8 @@ pub struct RecoverArgs {
     /// Give up this log entry, which cannot be applied, and all later ones; the log is saved first
     #[arg(long, value_name = "INDEX")]
     end_before: Option<u64>,
-    /// The cluster's backup store, whose log archive is compared; it also knows the lineages of earlier restores, and
-    /// records this one
+    /// The cluster's backup store, whose log archive is compared; it also knows the lineages of earlier restores,
+    /// records this one, and stops the old cluster
     #[arg(long, value_name = "STORE")]
     backup_to: Option<String>,
     /// Lineage of the new cluster, above that of every earlier restore or recovery [default: the next one]
@@ -235,10 +236,17 @@ async fn found(args: &RecoverArgs, remains: &Remains, is_archive_ahead: bool) ->
         Some(location) => Some(Store::open(location, false).await?),
         None => None,
     };
-    let mut claim = None;
-    if let (Some(store), Some(cluster)) = (&store, former_cluster(&args.data)?) {
-        let parent = Catalog::read(store).await?.parent(&cluster, remains.lineage);
-        claim = Some(lineages::claim(store, parent, args.lineage).await?);
+    let (former, mut claim, mut silence) = (former_cluster(&args.data)?, None, None);
+    if let (Some(store), Some(cluster)) = (&store, &former) {
+        let catalog = Catalog::read(store).await?;
+        let claimed = lineages::claim(store, catalog.parent(cluster, remains.lineage), args.lineage).await?;
+        match Silence::confirm(store, &catalog, cluster, Some(&claimed), args.lineage.is_some()).await {
+            Ok(confirmed) => (claim, silence) = (Some(claimed), Some(confirmed)),
+            Err(failure) => {
+                claimed.release().await;
+                return Err(failure);
+            }
+        }
     }
     let lineage = match &claim {
         Some(claim) => claim.lineage,
@@ -254,10 +262,14 @@ async fn found(args: &RecoverArgs, remains: &Remains, is_archive_ahead: bool) ->
     let disk = disk::FsDisk::open(&args.data).map_err(|error| offline::unreadable(&args.data, &error))?;
     let founded = recovery::from_member(Arc::new(disk), remains, lineage, args.end_before).await;
     let founded = founded.map_err(|fault| offline::failure(&args.data, &fault))?;
+    let cluster = format!("{:032x}", founded.member_id.cluster_id);
+    if let Some(silence) = silence {
+        silence.take_over(&cluster).await?;
+    }
     raise_lineage(&args.data, &founded).await?;
     print_result(args, &founded, remains.last_kept(), is_archive_ahead);
     if let Some(claim) = claim {
-        claim.complete(&format!("{:032x}", founded.member_id.cluster_id)).await;
+        claim.complete(&cluster).await;
     }
     Ok(())
 }
@@ -281,6 +293,9 @@ fn print_result(args: &RecoverArgs, founded: &NewCluster, last: LogIdRecord, is_
     say!(
         "If those are back with a quorum after all, do not start this node: `holdfast cluster rejoin` returns it to them."
     );
+    if let Some(place) = &args.backup_to {
+        say!("They sell only after `holdfast backup prune --from {place} --cluster {cluster} --keep 0` and a restart.");
+    }
     if let Some(saved) = saved {
         say!("`holdfast log show --data {saved}` shows the entries that were given up.");
         say!("The same command would stop the new cluster too, until its build is corrected.");

@@ -4,7 +4,6 @@
 
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
 use holdfast_raft::archive::{ArchiveStore, Reach, Until};
 
@@ -17,15 +16,9 @@ use crate::backup::Store;
 use crate::backup::catalog::{Catalog, time};
 use crate::backup::plan::{Plan, Wanted, parse_until};
 use crate::backup::restore::REVOCATIONS;
-use crate::backup::store::now_ms;
 use crate::failure::Failure;
 
 const MOVING_ASIDE: &str = "Moving the earlier ledger aside";
-/// A cluster that has written to the store within this time may still run, in milliseconds.
-const LATELY_MS: u64 = 600_000;
-/// A leader that runs notices a restore within this time, and makes a backup.
-const SIGN_OF_LIFE_WAIT: Duration = Duration::from_secs(60);
-const POLL_INTERVAL: Duration = Duration::from_secs(3);
 
 /// The values of `--until` and `--cluster`.
 #[derive(Clone, Copy)]
@@ -57,9 +50,8 @@ pub async fn restore(run: &mut Run, file: &ShopFile, flags: Flags<'_>) -> Result
     let store = checks::open_store(shop).await?;
     let is_restored = is_begun && run.state.done.contains(MOVING_ASIDE) && host::cluster_in(paths::DATA).is_some();
     let earlier = run.state.restoring.clone().filter(|earlier| is_begun && earlier.store == shop.backups.store);
-    let is_outdated = is_restored && running_parent(&store).await?.is_some();
     let restoring = match earlier {
-        Some(earlier) if earlier.is_meant(&shop.backups.store, flags, is_restored) && !is_outdated => {
+        Some(earlier) if earlier.is_meant(&shop.backups.store, flags, is_restored) => {
             let until = earlier.until.as_ref().map_or("its end".into(), |until| format!("--until {until}"));
             say!("The restore of cluster {} up to {until} goes on. Another --until begins it again.", earlier.cluster);
             changes::write(file)?;
@@ -68,8 +60,7 @@ pub async fn restore(run: &mut Run, file: &ShopFile, flags: Flags<'_>) -> Result
         earlier => {
             // The backups of the unfinished restore would be the default by now.
             let cluster = flags.cluster.or(earlier.as_ref().map(|earlier| earlier.cluster.as_str()));
-            let until = flags.until.or(earlier.as_ref().filter(|_| is_outdated).and_then(|it| it.until.as_deref()));
-            begin(run, file, &store, Flags { until, cluster }, is_restored).await?
+            begin(run, file, &store, Flags { cluster, ..flags }, is_restored).await?
         }
     };
     run.once(MOVING_ASIDE, async |run| {
@@ -79,12 +70,7 @@ pub async fn restore(run: &mut Run, file: &ShopFile, flags: Flags<'_>) -> Result
     })
     .await?;
     run.once("Restoring the ledger", async |_| restore_ledger(shop, &restoring)).await?;
-    if restoring.may_run {
-        let wait = async |_: &mut Run| check_parent_is_off(&store, SIGN_OF_LIFE_WAIT).await;
-        run.once("Watching the store for a minute, in case the old server still runs", wait).await?;
-    }
     reopen::start(run, shop).await?;
-    check_parent_is_off(&store, Duration::ZERO).await.or_else(reopen::stop_if_refused)?;
     apply::open(run, shop).await?;
     run.once("Recording that this cluster is the shop", async |_| undo::give_up_relatives(&store).await).await?;
     run.state.is_restored = true;
@@ -140,13 +126,10 @@ async fn begin(
         run.state.former = undo::record(run)?;
     }
     changes::write(file)?;
-    let former = run.state.former.as_ref().and_then(|former| host::cluster_in(&former.ledger));
-    let was_here = [own, former].iter().flatten().any(|cluster| cluster == plan.cluster());
     let restoring = Restoring {
         store: shop.backups.store.clone(),
         cluster: plan.cluster().into(),
         until: flags.until.map(String::from),
-        may_run: !was_here && now_ms().saturating_sub(written_ms) < LATELY_MS,
     };
     run.state.restoring = Some(restoring.clone());
     run.state.machines = Some(Machines::fresh());
@@ -197,31 +180,6 @@ fn restore_ledger(shop: &Shop, restoring: &Restoring) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Returns the cluster from which this machine's ledger was restored, if it has written to the store since.
-async fn running_parent(store: &Store) -> Result<Option<String>, Failure> {
-    let catalog = Catalog::read(store).await?;
-    let Some(origin) = host::cluster_in(paths::DATA).and_then(|own| catalog.origin(&own)) else { return Ok(None) };
-    let has_written = catalog.has_parent_backed_up(origin) || catalog.has_parent_written(store, origin, 0).await?;
-    Ok(has_written.then(|| origin.parent.cluster_id.clone()))
-}
-
-/// Fails if that cluster has written, or does so within `wait`.
-async fn check_parent_is_off(store: &Store, wait: Duration) -> Result<(), Failure> {
-    let began = Instant::now();
-    loop {
-        if let Some(parent) = running_parent(store).await? {
-            return Err(refused(format!(
-                "cluster {parent} has written to the store since this restore, so its server still runs. Stop that one \
-                 and run this again, which then includes its last sales. Or give up with `holdfast setup undo`"
-            )));
-        }
-        if began.elapsed() >= wait {
-            return Ok(());
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -229,8 +187,7 @@ mod tests {
     #[test]
     fn another_time_cluster_or_store_begins_a_restore_again() {
         let until = Some("2027-03-01T19:30:00Z");
-        let begun =
-            Restoring { store: "/a".into(), cluster: "abcd".into(), until: until.map(Into::into), may_run: false };
+        let begun = Restoring { store: "/a".into(), cluster: "abcd".into(), until: until.map(Into::into) };
         let goes_on = |store, until, cluster, is_restored| begun.is_meant(store, Flags { until, cluster }, is_restored);
         assert!(goes_on("/a", Some("2027-03-01T20:30:00+01:00"), Some("AB"), false) && goes_on("/a", None, None, true));
         for other in ["2027-03-01T19:31:00Z", "end", "17"] {

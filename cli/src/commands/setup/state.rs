@@ -69,8 +69,6 @@ pub struct Restoring {
     pub cluster: String,
     /// The value of `--until`. `None`: the end.
     pub until: Option<String>,
-    /// Whether that cluster may still run elsewhere, because it has written to the store lately.
-    pub may_run: bool,
 }
 
 /// A ledger that was moved aside, with all that `undo` needs to run it again.

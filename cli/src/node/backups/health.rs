@@ -72,6 +72,13 @@ impl Health {
         self.causes.lock().unwrap_or_else(PoisonError::into_inner).contains_key(&cause)
     }
 
+    /// Ends the failures of a node that has stopped selling, and makes no more backups.
+    pub fn stopped(&self) {
+        for cause in [Cause::Store, Cause::Backup, Cause::Prune] {
+            self.set(cause, None);
+        }
+    }
+
     /// Reports whether old backups could be removed.
     pub fn pruned(&self, failure: Option<Failure>) {
         let message = failure.map(|failure| format!("old backups stay, and with them erased personal data: {failure}"));
@@ -134,6 +141,7 @@ impl Health {
             metrics::gauge!("holdfast_archive_lag_seconds").set(lag.as_secs_f64());
             let message = (lag > interval + LAG_MAX && self.node.readiness().storage).then(|| {
                 let cause = match archive.failure() {
+                    Some(_) if self.has_failed(Cause::Store) => "it waits for the store".into(),
                     Some(failure) => failure,
                     None if archive.needs_backup() => "it waits for the backup that it continues".into(),
                     None => "the store is slow".into(),

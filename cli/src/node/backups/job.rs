@@ -4,14 +4,12 @@
 //! drills end, so each drill takes the newest backup. Its result is recorded in the store, where all nodes read it.
 //!
 //! The leader also makes a backup whenever the log archive needs one: at its beginning, and after a gap. It retries a
-//! failed backup, and replaces one whose drill has failed. After somebody has restored this cluster, the leader makes one
-//! to show that it still runs, because a quiet shop archives nothing.
+//! failed backup, and replaces one whose drill has failed.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_raft::archive::ArchiveStatus;
 use holdfast_raft::node::Node;
 use tokio::task::JoinSet;
@@ -92,7 +90,7 @@ pub fn target(node: &Node, schedule: &Schedule, data: &Path) -> Target {
     }
 }
 
-/// Makes backups, or drills them, until it is dropped. Drills restore into a directory below `data`.
+/// Makes or drills backups until it is dropped or the node is stopped. Drills restore into a directory below `data`.
 pub async fn run(
     node: Node,
     schedule: Schedule,
@@ -130,9 +128,8 @@ pub async fn run(
             () = backup_needed(&job.archive, job.gap_backoff_ends) => None,
         };
         health.running(interval, job.advance(drilled)).await;
-        while job.guard.has_stopped() {
-            tokio::time::sleep(interval.min(SURVEY_INTERVAL)).await;
-            job.guard.reconsider(&job.store).await;
+        if job.guard.has_stopped() {
+            return health.stopped();
         }
     }
 }
@@ -161,7 +158,7 @@ impl Job {
         if is_readable && self.guard.check().await.is_err() && self.guard.has_stopped() {
             return;
         }
-        let is_wanted = self.health.has_failed(Cause::Backup) || self.needs_replacement() || self.survey.seems_ended;
+        let is_wanted = self.health.has_failed(Cause::Backup) || self.needs_replacement();
         let is_urgent = self.archive.needs_backup() || self.leads() && is_wanted;
         if self.is_backup_due() || is_urgent && Instant::now() >= self.gap_backoff_ends {
             self.back_up().await;
@@ -261,11 +258,6 @@ impl Job {
 
     async fn copy(&mut self) -> Result<String, Failure> {
         self.guard.check().await?;
-        if self.survey.seems_ended {
-            // Without a new entry, the backup would have the name of the last one. After a failure, another follows.
-            let _ =
-                self.node.propose(Submitted { actor: Actor::System, idempotency: None, command: Command::Tick }).await;
-        }
         // The snapshot's files stay for as long as this is held.
         let backup = self.node.backup().await.map_err(|error| Failure::failed(format!("no snapshot: {error}")))?;
         let (directory, manifest) = (self.data.join(backup.directory()), Box::new(described(&backup).await?));

@@ -1,5 +1,5 @@
 //! Stops a node that lacks sales which its store has: its data directory is older than its own backups, as after a
-//! return to a snapshot of the server, or the shop was restored elsewhere while the node was down.
+//! return to a snapshot of the server, or the shop was restored elsewhere.
 //!
 //! Such a node would sell the later tickets again, and mix a second history into the archive. So nothing is written to
 //! the store before the two were compared. A store that does not respond stops no sale.
@@ -11,52 +11,75 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_raft::archive::{ArchiveStatus, ArchiveStore, Archiver, Position, SegmentName};
 use holdfast_raft::node::{Node, ProblemKind};
+use tokio::sync::SetOnce;
 
 use super::client::StoreClient;
 use super::steps::{Step, Target};
 use crate::backup::catalog::time;
+use crate::backup::takeover::{self, Notice};
+use crate::data_dir::write_once;
 use crate::failure::Failure;
 
 /// Interval at which a starting node looks for a quorum, which the comparison needs.
 const QUORUM_POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// The file in the data directory that names the node's cluster and its successor, once it was replaced.
+const REPLACED: &str = "replaced";
 
-/// The result of the comparison.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Verdict {
-    Current,
-    RolledBack,
-    /// Another cluster has replaced this one, whose newest backup was this.
-    Replaced(Option<Position>),
+#[derive(Debug, PartialEq, Eq)]
+enum Standing {
+    Sells,
+    /// This cluster had replaced the node before its start, and the store has not revoked that yet.
+    WasReplacedBy(String),
+    /// The node takes no writes until its next start.
+    Stopped,
 }
 
-/// The comparison of a node with its store. It is made once after the start.
+/// The comparison of a node with its store. Its log is compared once after the start, and its notice is read regularly.
 pub struct RollbackGuard {
     node: Node,
     target: Target,
-    /// The data directory that the advice names. `None`: `holdfast setup` has made the node, and has its own commands.
-    data: Option<PathBuf>,
-    verdict: Mutex<Option<Verdict>>,
+    data: PathBuf,
+    /// Whether `holdfast setup` has made the node, which then has its own commands.
+    is_of_setup: bool,
+    standing: Mutex<Standing>,
+    has_responded: SetOnce<()>,
     /// Held during a comparison, which hangs if the store does.
-    comparing: tokio::sync::Mutex<()>,
+    is_compared: tokio::sync::Mutex<bool>,
 }
 
 impl RollbackGuard {
-    pub fn new(node: Node, target: Target, data: Option<PathBuf>) -> RollbackGuard {
-        RollbackGuard { node, target, data, verdict: Mutex::default(), comparing: Default::default() }
+    pub fn new(node: Node, target: Target, data: PathBuf, is_of_setup: bool) -> RollbackGuard {
+        let remembered = std::fs::read_to_string(data.join(REPLACED)).unwrap_or_default();
+        let successor = remembered.split_once(' ').filter(|(own, _)| *own == target.cluster_id).map(|(_, it)| it);
+        let standing = Mutex::new(successor.map_or(Standing::Sells, |it| Standing::WasReplacedBy(it.into())));
+        let (has_responded, is_compared) = Default::default();
+        RollbackGuard { node, target, data, is_of_setup, standing, has_responded, is_compared }
     }
 
-    fn verdict(&self) -> MutexGuard<'_, Option<Verdict>> {
-        self.verdict.lock().unwrap_or_else(PoisonError::into_inner)
+    fn standing(&self) -> MutexGuard<'_, Standing> {
+        self.standing.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Fails unless the node is known to have all that the store has.
     pub async fn check(&self) -> Result<(), Failure> {
-        let _comparing = self.comparing.lock().await;
-        if self.verdict().is_none() {
-            let verdict = self.compare().await?;
-            *self.verdict() = Some(verdict);
+        let mut is_compared = self.is_compared.lock().await;
+        if !*is_compared && !self.has_stopped() {
+            self.compare().await?;
+            *is_compared = true;
         }
         if self.has_stopped() { Err(Failure::failed("the store has sales that this node lacks")) } else { Ok(()) }
+    }
+
+    /// Stops a node that was replaced before its start, for as long as the store does not respond.
+    pub fn stop_if_it_was_replaced(&self) {
+        if let Standing::WasReplacedBy(successor) = &*self.standing() {
+            self.report(replaced(&self.target.place, successor, self.is_of_setup));
+        }
+    }
+
+    /// Resolves once the store has responded.
+    pub async fn store_responds(&self) {
+        self.has_responded.wait().await;
     }
 
     /// Compares as soon as there is a quorum, which may be long after the start if this node is the first to boot.
@@ -68,44 +91,92 @@ impl RollbackGuard {
         let _ = self.check().await;
     }
 
-    /// Returns whether the comparison has stopped the node.
+    /// Returns whether the store has stopped the node.
     pub fn has_stopped(&self) -> bool {
-        self.verdict().is_some_and(|verdict| verdict != Verdict::Current)
+        *self.standing() == Standing::Stopped
     }
 
-    /// Repeats the comparison of a node that seemed replaced, if another member has made a backup since. The node was
-    /// then restarted just after a rehearsal, before its leader had noticed that.
-    pub async fn reconsider(&self, store: &StoreClient) {
-        let Some(Verdict::Replaced(backup)) = *self.verdict() else { return };
-        if store.newest_backup().await.is_ok_and(|newest| newest.map(|it| it.index) > backup.map(|it| it.index)) {
-            tracing::info!("this cluster has made a backup, so it was not replaced");
-            *self.verdict() = None;
-            self.node.report_problem(ProblemKind::RolledBack, None);
-            // The backups repeat a comparison that fails.
-            let _ = self.check().await;
+    /// Responds to the questions of restores, until the node is stopped. The backups report a store that fails.
+    pub async fn follow_notices(self: Arc<Self>, store: StoreClient) {
+        let mut responded_to = None;
+        loop {
+            let notice = self.read_notice(&store).await;
+            if self.has_stopped() {
+                return;
+            }
+            if let Ok(notice) = notice
+                && responded_to.as_ref() != Some(&notice)
+                && store.call::<()>(Step::Respond).await.is_ok()
+            {
+                responded_to = Some(notice);
+            }
+            tokio::time::sleep(takeover::POLL_INTERVAL).await;
         }
     }
 
-    async fn compare(&self) -> Result<Verdict, Failure> {
+    /// Reads the cluster's notice, and stops the node if it names a successor.
+    async fn read_notice(&self, store: &StoreClient) -> Result<Option<Notice>, Failure> {
+        let (notice, path) = (store.call(Step::Notice).await?, self.data.join(REPLACED));
+        let _ = self.has_responded.set(());
+        let remembered = if let Some(Notice::ReplacedBy(successor)) = &notice {
+            self.stop(replaced(&self.target.place, successor, self.is_of_setup));
+            let content = format!("{} {successor}", self.target.cluster_id);
+            tokio::task::spawn_blocking(move || write_once(&path, content.as_bytes())).await
+        } else if self.resume() {
+            tokio::task::spawn_blocking(move || std::fs::remove_file(path)).await
+        } else {
+            return Ok(notice);
+        };
+        if let Ok(Err(error)) = remembered {
+            tracing::warn!(%error, "after a restart, only the store knows whether this cluster is replaced");
+        }
+        Ok(notice)
+    }
+
+    async fn compare(&self) -> Result<(), Failure> {
         let (place, store) = (&self.target.place, StoreClient::new(self.target.clone()));
-        let backup = store.newest_backup().await?;
+        self.read_notice(&store).await?;
+        if self.has_stopped() {
+            return Ok(());
+        }
         if let Some(successor) = store.call::<Option<String>>(Step::Successor).await? {
-            self.stop(replaced(place, &successor, self.data.is_none()));
-            return Ok(Verdict::Replaced(backup));
+            self.stop(replaced(place, &successor, self.is_of_setup));
+            return Ok(());
         }
         let archiver = Archiver::new(ArchiveStatus::new(self.node.clone()), store);
-        let Some(end) = archiver.lost_history().await.map_err(Failure::failed)? else { return Ok(Verdict::Current) };
-        self.stop(format!(
-            "Nobody can buy, because {place} has sales up to {} that this node lacks, as after a return to a snapshot. {}",
-            time(end.time_ms),
-            advice(place, self.data.as_deref(), self.node.status().members.len() == 1)
-        ));
-        Ok(Verdict::RolledBack)
+        if let Some(end) = archiver.lost_history().await.map_err(Failure::failed)? {
+            let data = (!self.is_of_setup).then_some(self.data.as_path());
+            self.stop(format!(
+                "Nobody can buy, because {place} has sales up to {} that this node lacks, as after a return to a \
+                 snapshot. {}",
+                time(end.time_ms),
+                advice(place, data, self.node.status().members.len() == 1)
+            ));
+        }
+        Ok(())
     }
 
     fn stop(&self, message: String) {
+        let mut standing = self.standing();
+        if std::mem::replace(&mut *standing, Standing::Stopped) != Standing::Stopped {
+            self.report(message);
+        }
+    }
+
+    fn report(&self, message: String) {
         tracing::error!("{message}");
         self.node.report_problem(ProblemKind::RolledBack, Some(message));
+    }
+
+    /// Lets a node that was replaced before its start take writes. Returns whether it was one.
+    fn resume(&self) -> bool {
+        let mut standing = self.standing();
+        let was_replaced = matches!(*standing, Standing::WasReplacedBy(_));
+        if was_replaced {
+            *standing = Standing::Sells;
+            self.node.report_problem(ProblemKind::RolledBack, None);
+        }
+        was_replaced
     }
 }
 
@@ -113,8 +184,8 @@ impl RollbackGuard {
 fn replaced(place: &str, successor: &str, is_of_setup: bool) -> String {
     let undo = if is_of_setup { "`holdfast setup undo` on its machine, or else " } else { "" };
     format!(
-        "Nobody can buy here, because cluster {successor} has replaced this one, and has backups in {place}. If the shop \
-         has moved, stop this server for good. If that cluster was a rehearsal and has ended, run {undo}`holdfast backup \
+        "Nobody can buy here, because cluster {successor} has replaced this one in {place}. If the shop has moved, stop \
+         this server for good. To give up that cluster and its sales instead, stop it, and run {undo}`holdfast backup \
          prune --from {place} --cluster {successor} --keep 0`. Then restart this node."
     )
 }

@@ -16,7 +16,7 @@ use crate::backup::marks::{self, DrillResult};
 use crate::backup::prune::{Retention, UNFINISHED, prune};
 use crate::backup::source::Source;
 use crate::backup::store::{MANIFESTS, bucket, directory, now_ms};
-use crate::backup::{Store, create};
+use crate::backup::{Store, create, takeover};
 use crate::failure::Failure;
 
 /// A backup whose time is further in the future than this was dated by a wrong clock, in milliseconds.
@@ -47,8 +47,12 @@ pub enum Step {
     RecordDrill { backup: String, holds: bool },
     /// Returns the position of the cluster's newest backup, if it has one.
     NewestBackup,
-    /// Returns the cluster that has replaced this one, if there is one.
+    /// Returns the cluster that has replaced this one by the store's backups, if there is one.
     Successor,
+    /// Returns the cluster's notice, if it has one.
+    Notice,
+    /// Shows that the cluster runs.
+    Respond,
     /// Returns the names of the segments that end at this entry or later.
     ListSegments { from: u64 },
     /// Returns the content of a segment in Base64, if it exists.
@@ -82,8 +86,6 @@ pub struct Survey {
     pub running_child: Option<String>,
     /// The cluster that this one was restored from, if it has lately archived writes, and the time of the restore.
     pub running_parent: Option<(String, u64)>,
-    /// Whether the cluster needs a backup to show that it still runs.
-    pub seems_ended: bool,
 }
 
 impl Survey {
@@ -102,6 +104,12 @@ pub async fn run(target: &Target, step: Step, content: Bytes, cache: &mut Cache)
     };
     *bucket = bucket::is_bucket(&target.place).then(|| store.clone());
     let cluster = target.cluster_id.as_str();
+    // The node may have been cut off or asleep since it has last read its notice.
+    if matches!(step, Step::Copy { .. } | Step::Prune { .. } | Step::PutSegment { .. })
+        && let Some(successor) = takeover::successor(&store, cluster).await?
+    {
+        return Err(Failure::failed(format!("cluster {successor} has replaced this one")));
+    }
     Ok(match step {
         Step::Survey { started_ms, recent_ms } => {
             *catalog = catalog.refreshed(&store).await?;
@@ -116,6 +124,8 @@ pub async fn run(target: &Target, step: Step, content: Bytes, cache: &mut Cache)
             json!(survey)
         }
         Step::Copy { directory, manifest, repairs } => {
+            // The store may have been emptied since the node's start.
+            takeover::respond(&store, cluster).await?;
             let source = Source::Local { directory, manifest: *manifest };
             let created =
                 if repairs { create::replace(&source, &store).await } else { create::copy(&source, &store).await };
@@ -128,13 +138,15 @@ pub async fn run(target: &Target, step: Step, content: Bytes, cache: &mut Cache)
         }
         Step::RecordDrill { backup, holds } => json!(marks::record_drill(&store, &backup, holds).await?),
         Step::NewestBackup => {
-            *catalog = catalog.refreshed(&store).await?;
+            *catalog = catalog.refreshed_for(&store, cluster).await?;
             json!(Archive { store: &store, catalog, cluster }.newest_backup().await?)
         }
         Step::Successor => {
-            *catalog = catalog.refreshed(&store).await?;
+            *catalog = catalog.refreshed_for(&store, cluster).await?;
             json!(catalog.successor(&store, cluster).await?)
         }
+        Step::Notice => json!(takeover::current_notice(&store, cluster).await?),
+        Step::Respond => json!(takeover::respond(&store, cluster).await?),
         Step::ListSegments { from } => json!(Archive { store: &store, catalog, cluster }.list(from).await?),
         Step::GetSegment { name } => json!(store.read_segment(cluster, name).await?.map(|it| BASE64.encode(&it))),
         Step::PutSegment { name } => store.put_segment(cluster, name, content).await.map(|()| Value::Null)?,
@@ -172,7 +184,6 @@ async fn survey(store: &Store, catalog: &Catalog, cluster: &str, others_since_ms
         drill,
         running_child: others.iter().find(is_child).cloned(),
         running_parent: None,
-        seems_ended: catalog.seems_ended(cluster),
         others,
     })
 }
@@ -182,13 +193,32 @@ mod tests {
     use std::time::SystemTime;
 
     use super::*;
-    use crate::backup::fixtures::{A, B, date, empty_store, put, put_segment, restore};
+    use crate::backup::fixtures::{A, B, date, empty_store, manifest, put, put_segment, restore};
 
-    async fn survey_of(store: &Store, cluster: &str) -> Survey {
+    async fn run_as(store: &Store, cluster: &str, step: Step) -> Result<Value, Failure> {
         let (place, cluster_id) = (store.name().to_string(), cluster.to_string());
         let target = Target { place, cluster_id, timeout: Duration::from_secs(600), is_established: false };
+        run(&target, step, Bytes::new(), &mut Cache::default()).await
+    }
+
+    async fn survey_of(store: &Store, cluster: &str) -> Survey {
         let step = Step::Survey { started_ms: now_ms(), recent_ms: 0 };
-        serde_json::from_value(run(&target, step, Bytes::new(), &mut Cache::default()).await.unwrap()).unwrap()
+        serde_json::from_value(run_as(store, cluster, step).await.unwrap()).unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_replaced_cluster_uploads_and_prunes_nothing() {
+        let (dir, store) = empty_store().await;
+        put_segment(&store, B, 11, 20).await;
+        let name = store.segments(B, 0).await.unwrap()[0].name;
+        takeover::record(&store, &[A], B).await.unwrap();
+        let manifest = Box::new(manifest(A, 0, 10, &[]));
+        let copy = Step::Copy { directory: dir.path().into(), manifest, repairs: false };
+        for step in [Step::PutSegment { name }, copy, Step::Prune { keep: 1 }] {
+            assert!(run_as(&store, A, step).await.unwrap_err().message.contains("has replaced this one"));
+        }
+        assert!(store.manifests().await.unwrap().is_empty() && !store.has_segments(A).await.unwrap());
+        run_as(&store, B, Step::PutSegment { name }).await.unwrap();
     }
 
     #[tokio::test]

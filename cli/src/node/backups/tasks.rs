@@ -17,8 +17,10 @@ use super::steps::Target;
 
 /// The timeout of the archiver's requests. A request that hangs delays all later segments.
 const ARCHIVE_TIMEOUT: Duration = Duration::from_secs(20);
-/// How long a starting node waits for the comparison with its store before it serves.
-const COMPARISON_TIMEOUT: Duration = Duration::from_secs(5);
+/// The timeout of a request for the cluster's notice. A request that hangs delays the stop of a replaced node.
+const NOTICE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a starting node waits for the first response of its store before it serves.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a stopping node waits for its last upload.
 const LAST_UPLOAD_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -43,7 +45,7 @@ impl Backups {
         let (health, archive) = (Health::new(node.clone()), ArchiveStatus::new(node.clone()));
         let target = job::target(&node, &schedule, &data);
         let compared = Target { timeout: ARCHIVE_TIMEOUT.min(target.timeout), ..target.clone() };
-        let guard = Arc::new(RollbackGuard::new(node.clone(), compared, (!is_of_setup).then(|| data.clone())));
+        let guard = Arc::new(RollbackGuard::new(node.clone(), compared, data.clone(), is_of_setup));
         let store = StoreClient::new(target);
         let (mut others, mut archiver, (stop, stopped)) = (JoinSet::new(), JoinSet::new(), oneshot::channel());
         if let Some(interval) = schedule.archive_interval {
@@ -55,6 +57,7 @@ impl Backups {
             others.spawn(health.clone().watch_archive(archive.clone(), interval));
         }
         others.spawn(health.clone().watch_as_follower(store.another(ARCHIVE_TIMEOUT), schedule.clone()));
+        others.spawn(guard.clone().follow_notices(store.another(NOTICE_TIMEOUT)));
         others.spawn(guard.clone().check_with_first_quorum());
         others.spawn(job::run(
             node,
@@ -68,9 +71,16 @@ impl Backups {
         Backups { others, archiver, stop, guard }
     }
 
-    /// Waits a short time for the comparison with the store. If that fails, it is repeated before anything is uploaded.
+    /// Waits for the comparison with the store, unless that does not respond. If the comparison fails, it is repeated
+    /// before anything is uploaded.
     pub async fn await_comparison(&self) {
-        let _ = tokio::time::timeout(COMPARISON_TIMEOUT, self.guard.check()).await;
+        let is_silent = async { tokio::time::timeout(RESPONSE_TIMEOUT, self.guard.store_responds()).await.is_err() };
+        tokio::select! {
+            biased;
+            _ = self.guard.check() => {}
+            true = is_silent => {}
+        }
+        self.guard.stop_if_it_was_replaced();
     }
 
     /// Uploads the last entries, so that a restore after a clean stop loses nothing.

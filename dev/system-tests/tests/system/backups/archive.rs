@@ -138,9 +138,13 @@ async fn a_missing_or_corrupt_segment_is_named_and_the_operator_chooses() {
     let listed = shop.backup(&["list"], 0);
     assert_eq!(listed["reaches"], json!({ "index": reach["index"], "time": time, "gap": true }));
     assert_eq!(listed["details"][0]["drill"]["holds"], false);
-    assert_eq!(shop.restore("by-time", &["--until", time], 0)["index"], reach["index"]);
-    shop.restore("new", &["--until", &index], 0);
+    let by_time = shop.restore("by-time", &["--until", time], 0);
+    assert_eq!(by_time["index"], reach["index"]);
+    let by_index = shop.restore("new", &["--until", &index], 0);
     assert_eq!(shop.has("new", [&kept, &lost]).await, [true, false]);
+    for restored in [by_index, by_time] {
+        shop.backup(&["prune", "--keep", "0", "--cluster", restored["cluster_id"].as_str().expect("an id")], 0);
+    }
 
     // The next leader finds the gap and closes it. The segments before its backup go with the old backup.
     shop.cluster.restart(0).expect("starts again");

@@ -2,13 +2,15 @@
 //! broken.
 
 use std::fs;
+use std::os::unix::fs::symlink;
 use std::process::Command;
 
+use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::json;
 
 use super::archive::ArchivingNode;
 use super::{output_of, sell, str_of};
-use crate::support::{WAIT, cluster, holdfast, http, program, text, until};
+use crate::support::{WAIT, holdfast, http, plan, program, text, until};
 
 impl ArchivingNode {
     /// Returns a stopped node whose data directory is from before its last sale, and that ticket.
@@ -23,16 +25,6 @@ impl ArchivingNode {
         fs::remove_dir_all(&data).unwrap();
         fs::rename(snapshot, data).unwrap();
         (node, ticket)
-    }
-
-    /// Restores the store elsewhere, and lets that cluster make a backup there.
-    async fn restore_elsewhere(&self) {
-        let elsewhere = self.dir.path().join("elsewhere");
-        self.backup(&["restore", "--data", str_of(&elsewhere.join("node-1"))], 0);
-        let mut restored = cluster(&elsewhere, 1).await;
-        let operator = restored.members[0].operator.to_string();
-        output_of(&["backup", "create", "--to", str_of(&self.store), "--operator", &operator], 0);
-        restored.stop_all();
     }
 
     async fn start(&mut self) {
@@ -91,28 +83,56 @@ async fn a_rolled_back_node_sells_until_its_store_responds_and_can_give_the_sale
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_replaced_node_sells_nothing_until_its_successor_is_pruned() {
+async fn a_node_that_was_cut_off_during_a_restore_stops_until_its_successor_is_pruned() {
     let mut node = ArchivingNode::open("100").await;
     node.sell("anna").await;
-    node.cluster.kill(0);
-    node.restore_elsewhere().await;
-    node.cluster.restart(0).unwrap();
+    let segments = node.segments();
+    let (store, elsewhere) = (node.dir.path().join("out of reach"), node.dir.path().join("elsewhere"));
+    fs::rename(&node.store, &store).unwrap();
+    output_of(&["backup", "restore", "--from", str_of(&store), "--data", str_of(&elsewhere.join("node-1"))], 0);
+    let mut restored = plan(&elsewhere, 1);
+    restored.flags.extend(["--backup-to", str_of(&store)].map(str::to_string));
+    let mut restored = Cluster::start(restored).await.unwrap();
+    sell(&restored, "ben").await;
+    sell(&node.cluster, "carl").await;
+
+    symlink(&store, &node.store).unwrap();
     let [prune] = node.until_halted("has replaced this one").await.try_into().expect("no restore is advised");
     node.cluster.stop_all();
+    let old = segments[0].parent().unwrap();
+    assert!(node.segments().iter().filter(|file| file.starts_with(old)).eq(&segments), "it has uploaded nothing");
+    restored.stop_all();
+    restored.restart(0).unwrap();
+    restored.wait_for_leader().await.unwrap();
+    sell(&restored, "dora").await;
+    restored.stop_all();
+
+    fs::remove_file(&node.store).unwrap();
+    node.cluster.restart(0).unwrap();
+    node.until_halted("has replaced this one").await;
+    node.cluster.stop_all();
+    symlink(&store, &node.store).unwrap();
     output_of(&prune.split(' ').collect::<Vec<_>>(), 0);
     node.start().await;
-    node.sell("ben").await;
+    node.sell("erik").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_quiet_node_that_ran_during_a_rehearsal_sells_after_a_restart() {
+async fn a_quiet_node_rejects_a_restore_and_sells_beside_a_drill_and_a_rehearsal() {
     let mut node = ArchivingNode::open("100").await;
-    node.restore_elsewhere().await;
-    let backups = || node.backup(&["list"], 0)["backups"].as_array().map(Vec::len);
-    until("the node shows that it runs", async || backups() > Some(2)).await;
+    let (data, copy) = (node.dir.path().join("restored"), node.dir.path().join("copy"));
+    assert_eq!(node.backup(&["restore", "--data", str_of(&data)], 7)["error"]["code"], "still_live");
+    assert!(!data.exists());
+    node.backup(&["drill"], 0);
+    output_of(
+        &["backup", "create", "--to", str_of(&copy), "--operator", &node.cluster.members[0].operator.to_string()],
+        0,
+    );
+    output_of(&["backup", "restore", "--from", str_of(&copy), "--data", str_of(&data)], 0);
+    node.sell("anna").await;
     node.cluster.kill(0);
     node.start().await;
-    sell(&node.cluster, "anna").await;
+    node.sell("ben").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -158,6 +178,7 @@ async fn a_backup_whose_drill_has_failed_is_replaced_with_its_corrupt_files() {
     assert!(node.backup(&["list"], 0)["reaches"].is_null());
     node.start().await;
     until("a restore is promised again", async || !node.backup(&["list"], 0)["reaches"].is_null()).await;
+    node.cluster.stop_all();
     node.backup(&["restore", "--data", str_of(&node.dir.path().join("restored"))], 0);
 }
 

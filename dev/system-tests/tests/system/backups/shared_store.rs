@@ -41,7 +41,13 @@ async fn a_rehearsed_restore_leaves_the_real_clusters_backups_alone() {
     until("the first backup", async || made(&real) > 0).await;
     let process = real.members[0].pid().expect("it runs");
     send(process, Signal::STOP);
-    let restored = restore("copy/node-1", &[], 0);
+    // Its worker may still finish a backup, for which the first attempt is rejected.
+    let copy_data = dir.path().join("copy/node-1");
+    let attempt = || holdfast(&["backup", "restore", "--json", "--from", str_of(&store), "--data", str_of(&copy_data)]);
+    let restored = Some(attempt()).filter(|ended| ended.status.success()).unwrap_or_else(attempt);
+    let restored: Value = serde_json::from_slice(&restored.stdout).expect("JSON");
+    // Release 0.7.0 records no takeover.
+    fs::remove_dir_all(store.join("clusters")).expect("removed");
     let [real_id, copy_id] = ["from_cluster_id", "cluster_id"].map(|id| restored[id].as_str().expect("an id"));
     let before = backups_of(&store, real_id);
 

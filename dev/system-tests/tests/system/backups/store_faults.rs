@@ -68,6 +68,20 @@ async fn a_scheduled_backup_fails_while_its_directory_is_gone() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_bucket_that_lists_no_backup_is_a_problem() {
+    let dir = TestDir::new();
+    let s3 = S3::start(dir.path()).await;
+    let mut cluster = cluster(&dir.path().join("nodes"), 1).await;
+    cluster.stop_all();
+    let env = s3.variables().into_iter().chain([("HOLDFAST_BACKUP_TO", "s3://unlisted")]);
+    cluster.members[0].env.extend(env.map(|(name, value)| (name, value.to_string())));
+    cluster.restart(0).expect("starts again");
+    let operator = cluster.members[0].operator.to_string();
+    let status = || text(&holdfast(&["cluster", "status", "--operator", &operator]).stdout);
+    until("it is a problem", async || status().contains("does not list it")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn mistakes_in_the_settings_of_a_bucket_are_named() {
     let dir = TestDir::new();
     let s3 = S3::start(dir.path()).await;

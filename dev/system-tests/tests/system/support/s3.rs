@@ -8,7 +8,7 @@ use rustix::process::Signal;
 
 use super::{WAIT, program};
 
-/// The server, with the buckets `backups` and `bucket`. Dropping it ends it.
+/// The server, with the buckets `backups`, `bucket`, and `unlisted`, whose listings are empty. Dropping it ends it.
 pub struct S3 {
     pub url: String,
     process: Guarded,
@@ -19,8 +19,8 @@ impl S3 {
         let python = tools::find("s3/bin/python", &program()).expect("the test tools");
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/s3.py");
         let log = dir.join("s3.log");
-        let mut process =
-            Guarded::start(&program(), &python, [script, "backups", "bucket"], &[], &log).expect("moto starts");
+        let mut process = Guarded::start(&program(), &python, [script, "backups", "bucket", "unlisted"], &[], &log)
+            .expect("moto starts");
         let ready = process.wait_for_line("ready: ", WAIT).await.expect("moto is ready");
         let url = format!("http://127.0.0.1:{}", ready.trim_start_matches("ready: ").trim());
         S3 { url, process }

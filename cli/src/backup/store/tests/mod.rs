@@ -1,19 +1,15 @@
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, Ordering};
 
-use axum::http::{Method, StatusCode, Uri};
 use object_store::aws::AmazonS3Builder;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use super::blobs::PART_BYTES;
 use super::*;
-use crate::backup::catalog::Catalog;
-use crate::backup::fixtures::{A, put, put_segment};
 use crate::backup::manifest::{FileView, sha256};
-use crate::backup::prune::{Retention, prune};
 use crate::testbed::tools;
+
+mod faulty_bucket;
 
 /// A server that speaks S3, and its address.
 struct S3(Child, String);
@@ -45,7 +41,7 @@ fn client_of(endpoint: &str) -> AmazonS3Builder {
 }
 
 fn in_bucket(server: AmazonS3Builder, place: &str) -> Store {
-    Store { objects: bucket::open(server, place).unwrap(), name: place.into(), timeout: TIMEOUT }
+    Store::in_bucket(bucket::open(server, place).unwrap(), place, TIMEOUT)
 }
 
 #[test]
@@ -160,61 +156,4 @@ async fn older_segments_are_dropped_if_the_server_lists_them() {
     let address = slow_store(format!("<ListBucketResult>{}</ListBucketResult>", objects.concat()).into()).await;
     let segments = in_bucket(client_of(&address), "s3://bucket").segments("shop", 5).await.unwrap();
     assert_eq!(Vec::from_iter(segments.iter().map(|segment| segment.name.last)), [5, 6]);
-}
-
-/// Returns a bucket in memory. While `is_short` is set, its listings have status 200 and no manifests, as those of MinIO
-/// had: <https://github.com/minio/minio/issues/19257>.
-async fn bucket_with_short_listings(is_short: &'static AtomicBool) -> Store {
-    let objects = Arc::new(Mutex::new(BTreeMap::<String, Bytes>::new()));
-    let respond = async move |method: Method, uri: Uri, body: Bytes| {
-        let (mut objects, key) = (objects.lock().unwrap(), uri.path().trim_prefix("/bucket/").to_string());
-        let prefix = uri.query().unwrap_or_default().split('&').find_map(|pair| pair.strip_prefix("prefix="));
-        let content = match (method, prefix.map(|prefix| prefix.replace("%2F", "/"))) {
-            (Method::PUT, _) => objects.insert(key, body).or(Some(Bytes::new())),
-            (Method::DELETE, _) => objects.remove(&key),
-            (_, None) => objects.get(&key).cloned(),
-            (_, Some(prefix)) => {
-                let is_hidden = is_short.load(Ordering::Relaxed) && prefix == "backups/";
-                let listed =
-                    objects.iter().filter(|(key, _)| key.starts_with(&prefix) && !is_hidden).map(|(key, body)| {
-                        let time = "<LastModified>2026-01-01T00:00:00Z</LastModified>";
-                        format!("<Contents><Key>{key}</Key><Size>{}</Size>{time}</Contents>", body.len())
-                    });
-                Some(format!("<ListBucketResult>{}</ListBucketResult>", listed.collect::<String>()).into())
-            }
-        };
-        content.map(|content| ([("etag", "\"1\"")], content)).ok_or(StatusCode::NOT_FOUND)
-    };
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = format!("http://{}", listener.local_addr().unwrap());
-    let router = axum::Router::new().fallback(respond);
-    tokio::spawn(holdfast_api::server::serve(listener, router, std::future::pending()));
-    in_bucket(client_of(&address), "s3://bucket")
-}
-
-#[tokio::test]
-async fn short_listings_remove_no_file_of_a_backup_that_stays() {
-    static IS_SHORT: AtomicBool = AtomicBool::new(false);
-    let store = bucket_with_short_listings(&IS_SHORT).await;
-    let removed = async |keep, [first, second]: [bool; 2]| {
-        IS_SHORT.store(first, Ordering::Relaxed);
-        let catalog = Catalog::read(&store).await.unwrap();
-        IS_SHORT.store(second, Ordering::Relaxed);
-        let retention = Retention { cluster: Some(A), keep, unfinished: Duration::ZERO };
-        let pruned = prune(&store, &catalog, retention, false).await.unwrap();
-        (pruned.files, pruned.segments)
-    };
-    put(&store, A, 0, 1, &["one"]).await;
-    let newest = put(&store, A, 0, 2, &["two"]).await;
-    put_segment(&store, A, 3, 4).await;
-    assert_eq!(removed(2, [true, true]).await, (0, 0));
-
-    // Release 0.7.0 writes no index. One whole listing is enough to make it.
-    for listings in [[true, false], [false, true]] {
-        store.change_index(|index| index.clear()).await.unwrap();
-        assert_eq!(removed(2, listings).await, (0, 0), "{listings:?}");
-        assert_eq!(removed(2, [true, true]).await, (0, 0), "after {listings:?}");
-    }
-    assert_eq!(removed(1, [false, true]).await, (1, 0));
-    assert_eq!(store.index().await.unwrap(), [newest].into());
 }
