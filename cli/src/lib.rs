@@ -173,6 +173,13 @@ pub fn run() -> ExitCode {
     if let Some(Err(failure)) = command.needs().map(supply) {
         return report(failure, log_format);
     }
+    // These write files for other users, and none with buyers' data unless they set its mode.
+    if !matches!(
+        command,
+        Command::Setup(_) | Command::Certs(_) | Command::Man(_) | Command::Bench(_) | Command::Profile(_)
+    ) {
+        data_dir::privacy::restrict_new_files();
+    }
     tls::give(tls);
     out::IS_JSON.store(log_format == LogFormat::Json, std::sync::atomic::Ordering::Relaxed);
     let log = match LogQueue::start(std::io::stderr()) {

@@ -3,10 +3,11 @@
 pub mod leftovers;
 pub mod offline;
 pub mod ownership;
+pub mod privacy;
 
-use std::fs::{self, DirBuilder, File, OpenOptions};
+use std::fs::{self, File, OpenOptions};
 use std::io::{ErrorKind, Read, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, fchown};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
 
 use holdfast_raft::disk::FsDisk;
@@ -15,6 +16,7 @@ use holdfast_raft::recovery::SAVED_LOG_PREFIX;
 use holdfast_raft::storage;
 use rustix::fs::{FlockOperation, flock};
 
+pub use self::privacy::make_private;
 use crate::failure::{Exit, Failure};
 
 /// The length of an ed25519 seed, in bytes.
@@ -82,6 +84,15 @@ impl DataDir {
         if Unfinished::read(&FsDisk::open(path).map_err(&to_failure)?).is_some() {
             let prefixes = [identity::FILE, LOCK, ASIDE_PREFIX, SAVED_LOG_PREFIX];
             ownership::adopt(path, |name| storage::owns(name) || prefixes.iter().any(|it| name.starts_with(it)));
+        }
+        // An earlier release or a default ACL may have left the ledger open to other users.
+        let is_private = |name: &str| {
+            storage::owns(name) || KEPT.iter().chain(&[ASIDE_PREFIX, SAVED_LOG_PREFIX]).any(|it| name.starts_with(it))
+        };
+        for entry in fs::read_dir(path).map_err(&to_failure)?.flatten() {
+            if entry.file_name().to_str().is_some_and(is_private) {
+                privacy::restrict(&entry.path());
+            }
         }
         let lock = OpenOptions::new()
             .create(true)
@@ -189,14 +200,6 @@ fn check_exists(path: &Path) -> Result<(), Failure> {
         true => Ok(()),
         false => Err(Failure::cannot_start(format!("--data {}: no such directory", path.display()))),
     }
-}
-
-/// Creates a directory that only its owner can read, if it does not exist. The ledger contains email addresses and
-/// password hashes.
-pub fn make_private(path: &Path) -> std::io::Result<()> {
-    // The directories above may belong to everybody.
-    fs::create_dir_all(path.parent().unwrap_or(Path::new("")))?;
-    DirBuilder::new().recursive(true).mode(0o700).create(path)
 }
 
 /// Returns whether a process holds the directory. Changes nothing.

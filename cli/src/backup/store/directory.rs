@@ -10,7 +10,9 @@ use std::sync::Arc;
 use object_store::ObjectStore;
 use object_store::local::LocalFileSystem;
 
-use crate::data_dir::{make_private, ownership};
+use super::blobs::BLOBS;
+use super::segments::ARCHIVE;
+use crate::data_dir::{make_private, ownership, privacy};
 use crate::failure::Failure;
 
 const FSTAB: &str = "/etc/fstab";
@@ -25,6 +27,8 @@ pub(super) fn open(place: &str, create: bool) -> Result<Arc<dyn ObjectStore>, Fa
         (false, false) => return Err(to_failure(&"no such directory")),
     }
     ownership::note(path);
+    // These hold the ledger. An earlier release or a default ACL may have left them open.
+    [BLOBS, ARCHIVE].iter().for_each(|name| privacy::restrict(&path.join(name)));
     Ok(Arc::new(LocalFileSystem::new_with_prefix(path).map_err(|error| to_failure(&error))?.with_fsync(true)))
 }
 

@@ -1,5 +1,6 @@
 //! `holdfast backup drill`: checks that a backup and the log archive after it can be restored.
 
+use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::time::Instant;
 
@@ -42,7 +43,12 @@ pub async fn run(args: &DrillArgs) -> Result<(), Failure> {
     if let Some(path) = &args.metrics {
         let to_failure =
             |error: std::io::Error| Failure::cannot_start(format!("--metrics {}: {error}", path.display()));
+        let is_new = !path.exists();
         std::fs::write(path, metrics_text(drilled.as_ref().ok())).map_err(to_failure)?;
+        if is_new {
+            // An exporter reads it as another user.
+            std::fs::set_permissions(path, PermissionsExt::from_mode(0o644)).map_err(to_failure)?;
+        }
     }
     let Drilled { name, unpacked, seconds } = drilled?;
     let (state, entries) = (unpacked.founded.held, unpacked.entries);

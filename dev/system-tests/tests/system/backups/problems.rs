@@ -2,7 +2,8 @@
 //! broken.
 
 use std::fs;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{PermissionsExt, symlink};
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use holdfast_cli::testbed::cluster::Cluster;
@@ -133,6 +134,40 @@ async fn a_quiet_node_rejects_a_restore_and_sells_beside_a_drill_and_a_rehearsal
     node.cluster.kill(0);
     node.start().await;
     node.sell("ben").await;
+}
+
+/// Returns the files and directories below a directory to which other users have some access.
+fn open_below(directory: &Path) -> Vec<PathBuf> {
+    let below = fs::read_dir(directory).into_iter().flatten().map(|entry| entry.unwrap().path());
+    let is_open = |path: &PathBuf| fs::metadata(path).is_ok_and(|found| found.permissions().mode() & 0o077 != 0);
+    below.flat_map(|path| open_below(&path).into_iter().chain(Some(path).filter(is_open))).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_ledger_and_its_backups_are_private_whatever_the_umask_and_the_directory() {
+    let mut node = ArchivingNode::open("100").await;
+    let (data, operator) = (node.cluster.members[0].data.clone(), node.cluster.members[0].operator);
+    let [store, restored, metrics] = ["store", "restored", "drill.prom"].map(|name| node.dir.path().join(name));
+    let script = r#"umask 0 && mkdir "$2" "$3" && "$0" backup create --operator "$1" --to "$2" &&
+        "$0" backup restore --from "$2" --data "$3" && "$0" backup drill --from "$2" --metrics "$4""#;
+    let mut shell = Command::new("sh");
+    shell.args(["-c", script]).arg(program()).arg(operator.to_string()).args([&store, &restored, &metrics]);
+    let ended = shell.output().unwrap();
+    assert!(ended.status.success(), "{ended:?}");
+    for directory in [&data, &node.store, &store, &restored] {
+        assert_eq!(open_below(directory), [""; 0].map(PathBuf::from));
+    }
+    assert_eq!(fs::metadata(metrics).unwrap().permissions().mode() & 0o777, 0o644);
+
+    // Release 0.7.0 has left its files open.
+    node.cluster.stop_all();
+    assert!(Command::new("chmod").args(["-R", "go+rX"]).args([&data, &node.store]).status().unwrap().success());
+    node.start().await;
+    node.sell("anna").await;
+    let open = [open_below(&data), open_below(&node.store)].concat();
+    for path in [data.join("log"), data.join("state-0"), node.store.join("blobs"), node.store.join("archive")] {
+        assert!(path.is_dir() && !open.contains(&path), "{}", path.display());
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
