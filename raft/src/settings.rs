@@ -64,6 +64,8 @@ pub struct Settings {
     pub clock_interval_ms: u64,
     /// Maximum difference between two clocks that agree, in milliseconds.
     pub clock_tolerance_ms: u64,
+    /// The largest step forward of its wall clock that a lone voter follows by itself, in milliseconds. `None`: any.
+    pub lone_step_ms_max: Option<u64>,
     /// Interval at which the leader checks whether the ledger has something due, in milliseconds. Ticks are at least
     /// this far apart.
     pub tick_interval_ms: u64,
@@ -110,6 +112,7 @@ impl Default for Settings {
             read_timeout_ms: 5_000,
             clock_interval_ms: 1_000,
             clock_tolerance_ms: 1_000,
+            lone_step_ms_max: Some(3_600_000),
             tick_interval_ms: 100,
             cleanup_interval_ms: 60_000,
             housekeeping_interval_ms: 500,

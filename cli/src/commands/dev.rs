@@ -63,6 +63,8 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
     };
     let settings = Resolved { http, bus: EventBroker::Inside, is_sandbox_chosen: true, ..settings.resolve()? };
     let email = settings.data.join(MAIL);
+    // Developers set the clock to see a later day, and their virtual machines are paused.
+    let settings = Resolved { follows_every_clock_step: true, ..settings };
     node::run(settings, false, |addresses, node| {
         announce!("Holdfast is ready: {}", addresses.url);
         announce!("Mails: {}", email.display());

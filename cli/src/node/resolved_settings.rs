@@ -68,6 +68,8 @@ pub struct Resolved {
     /// The role that it asks for when it joins.
     pub intent: Intent,
     pub voters_target: u32,
+    /// Whether a lone node follows its clock however far that steps forward.
+    pub follows_every_clock_step: bool,
     pub timing: Timing,
     pub password_cost: PasswordCost,
     pub payments: Payments,

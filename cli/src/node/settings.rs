@@ -384,6 +384,7 @@ impl Settings {
             require_join_token: self.require_join_token.unwrap_or(false),
             intent: if self.learner.unwrap_or(false) { Intent::Learner } else { Intent::Voter },
             voters_target: self.voters_target.unwrap_or(3),
+            follows_every_clock_step: false,
             timing: Timing::resolve(self.heartbeat_ms, self.election_timeout_ms)?,
             payments: self.payments.unwrap_or(payments),
             is_sandbox_chosen: self.payments == Some(Payments::Beside),

@@ -85,6 +85,8 @@ pub async fn start(
         }
         None => return Err(start_failure(settings, StartError::NoCluster)),
     };
+    let timed =
+        holdfast_raft::settings::Settings::with_timing(settings.timing.heartbeat_ms, settings.timing.election_ms);
     let options = Options {
         disk: Arc::new(disk),
         transport: Arc::new(tls.map(Grpc::secured).unwrap_or_default()),
@@ -96,7 +98,8 @@ pub async fn start(
         settings: holdfast_raft::settings::Settings {
             voters_target: settings.voters_target as usize,
             drain_ms: settings.drain.as_millis() as u64,
-            ..holdfast_raft::settings::Settings::with_timing(settings.timing.heartbeat_ms, settings.timing.election_ms)
+            lone_step_ms_max: timed.lone_step_ms_max.filter(|_| !settings.follows_every_clock_step),
+            ..timed
         },
         storage: versions::storage().with_caches(settings.caches),
         start,

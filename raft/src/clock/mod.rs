@@ -8,8 +8,11 @@
 //!
 //! The stamp steps forward if the majority is ahead of it, as after an outage. It never steps back. A stamp that is
 //! ahead waits until the majority has reached it. A leader that loses the majority continues by its monotonic clock,
-//! and logs a warning. A lone voter begins at its wall clock, and follows it forward once it has been ahead for ten
-//! seconds.
+//! and logs a warning.
+//!
+//! A lone voter begins at its wall clock, and follows it forward once it has been ahead for ten seconds. It holds a step
+//! of more than an hour, which could end a sale for good: it goes on by its monotonic clock, also after a restart,
+//! until the wall clock is set back or an operator accepts the step.
 //!
 //! A process that has never seen an agreement does not know how long the cluster was down. The first agreement could end
 //! its locks at once. Any entry can grant a lock, to a buyer who waits for a ticket, so such a leader stamps nothing.
@@ -18,8 +21,10 @@
 
 pub mod agreement;
 mod guard;
+mod held_step;
 
 pub use guard::ClockGuard;
+pub use held_step::{ClockStep, HeldStep, HeldStepFile};
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -36,8 +41,13 @@ pub trait Clock: Send + Sync + 'static {
     /// Returns the wall clock, milliseconds since the Unix epoch. May jump.
     fn wall_ms(&self) -> u64;
 
-    /// Milliseconds since some fixed moment. Never goes back.
+    /// Milliseconds since some fixed moment. Never goes back, and goes on while the machine sleeps.
     fn monotonic_ms(&self) -> u64;
+
+    /// Identifies that moment, if other processes count from it too.
+    fn boot_id(&self) -> Option<u128> {
+        None
+    }
 }
 
 /// The machine's clocks.
@@ -52,6 +62,11 @@ impl Clock for SystemClock {
     fn monotonic_ms(&self) -> u64 {
         let since = clock_gettime(SINCE_BOOT);
         since.tv_sec as u64 * 1_000 + since.tv_nsec as u64 / 1_000_000
+    }
+
+    fn boot_id(&self) -> Option<u128> {
+        let uuid = std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
+        u128::from_str_radix(&uuid.trim().replace('-', ""), 16).ok()
     }
 }
 

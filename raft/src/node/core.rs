@@ -20,7 +20,7 @@ use super::grants::Grants;
 use super::problem::{FormerCall, MisdirectedCall, Problem};
 use super::receive_snapshot::PartialSnapshot;
 use super::stalls::Stalls;
-use crate::clock::ClockGuard;
+use crate::clock::{ClockGuard, HeldStepFile};
 use crate::disk::Watchdog;
 use crate::entry_timing::{EntryTimes, Stages};
 use crate::failure_detector::FailureDetector;
@@ -52,6 +52,7 @@ pub(crate) struct Core {
     /// Released when the node stops, because the databases stay open as long as this is held.
     pub(super) state: Mutex<Option<StateHandle>>,
     pub guard: ClockGuard,
+    pub held_step_file: HeldStepFile,
     pub fatal: Fatal,
     pub(super) watchdog: Watchdog,
     /// The stages that the newest entries have reached.

@@ -12,7 +12,7 @@ use openraft::type_config::TypeConfigExt;
 
 use super::grants::Grants;
 use super::{Core, Options, Start, StartError, Unavailable, tasks};
-use crate::clock::ClockGuard;
+use crate::clock::{ClockGuard, HeldStep, HeldStepFile};
 use crate::disk::SharedDisk;
 use crate::fault::{Corruption, StorageFault};
 use crate::identity::{Identity, MemberId};
@@ -50,6 +50,8 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
     let config = settings.raft_config().map_err(|error| StartError::Settings(error.to_string()))?;
     let versions = storage_settings.state.versions;
     let (identity, member_id) = open_identity(disk.clone(), versions, start).await?;
+    let directory = disk.clone();
+    let held_step = runtime::blocking(move || HeldStep::read(&*directory)).await.map_err(StartError::Disk)?;
     if matches!(start, Start::Joined(_)) {
         settle(disk.clone(), identity, member_id).await?;
     }
@@ -90,14 +92,16 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         Some(addr) => links.started_twice(&addr),
         None => begin(&raft, start, &identity, &record).await?,
     }
-    settle(disk, identity, member_id).await?;
+    settle(disk.clone(), identity, member_id).await?;
 
+    let ledger_ms = state.with_state(|state| state.meta().now_ms);
     let core = Arc::new(Core {
         links,
         raft,
         state: Mutex::new(Some(state)),
         service_calls_ms: [clock.monotonic_ms(); 2].map(AtomicU64::new),
-        guard: ClockGuard::new(clock, settings.clock_tolerance_ms, settings.clock_interval_ms),
+        guard: ClockGuard::new(clock, &settings, ledger_ms, held_step),
+        held_step_file: HeldStepFile::new(disk, held_step),
         fatal,
         watchdog,
         stages,

@@ -117,6 +117,7 @@ async fn exchange_clocks(core: Arc<Core>) {
             tracing::warn!("the voters' clocks do not agree: time follows this node's monotonic clock");
         }
         agreed_before = agreed;
+        core.store_held_step().await;
         let pause = if agreed { Duration::from_millis(core.settings.clock_interval_ms) } else { RETRY_INTERVAL };
         if !core.sleep(pause).await {
             return;

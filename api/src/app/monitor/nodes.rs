@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use holdfast_raft::node::{Node, ProblemKind};
+use holdfast_events::wire::time::rfc3339;
+use holdfast_raft::node::{ClockStep, Node, ProblemKind};
 
 use super::members;
 use crate::app::App;
@@ -14,9 +15,19 @@ const CLOCK_OFF_S_MAX: u64 = 5;
 const CLOCK_DELAY: Duration = Duration::from_secs(14);
 
 pub(super) async fn check(app: &App) {
-    app.observe(ProblemKind::ClockOff, CLOCK_DELAY, clock_off(app.node.ledger_ahead_ms() / 1_000));
+    let clock = app.node.held_clock_step().map(held_step).or_else(|| clock_off(app.node.ledger_ahead_ms() / 1_000));
+    app.observe(ProblemKind::ClockOff, CLOCK_DELAY, clock);
     app.observe(ProblemKind::NotServing, RESTART_MAX, not_serving(&app.node));
     app.observe(ProblemKind::StoreMissing, RESTART_MAX, store_missing(app).await);
+}
+
+fn held_step(step: ClockStep) -> String {
+    format!(
+        "This machine's clock has jumped ahead, and says {}. The shop goes on selling by its own count of time, which \
+         says {}. If the clock is wrong, synchronise it with NTP. If it is right, run `holdfast cluster accept-clock`.",
+        rfc3339(step.wall_ms).as_str(),
+        rfc3339(step.ledger_ms).as_str()
+    )
 }
 
 fn clock_off(ahead_s: i64) -> Option<String> {
@@ -68,6 +79,14 @@ async fn store_missing(app: &App) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_held_step_names_both_times_and_its_command() {
+        let message = held_step(ClockStep { ledger_ms: 0, wall_ms: 86_400_000 });
+        for part in ["ahead, and says 1970-01-02T", "which says 1970-01-01T", "cluster accept-clock"] {
+            assert!(message.contains(part), "{message}");
+        }
+    }
 
     #[test]
     fn a_clock_is_off_in_either_direction() {

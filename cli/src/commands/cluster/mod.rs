@@ -6,6 +6,7 @@
 //!
 //! It deliberately makes one change at a time. Several at once would be faster and hard to follow.
 
+mod accept_clock;
 mod catch_up;
 mod claim_token;
 mod cut_off;
@@ -64,6 +65,8 @@ pub enum ClusterCommand {
     Prefer(prefer::PreferArgs),
     /// Show or change the rules of the sale, such as the lifetime of a lock
     Policy(policy::PolicyArgs),
+    /// Let a lone node follow a step of its clock of more than an hour; this cannot be undone
+    AcceptClock(accept_clock::AcceptClockArgs),
     /// Show the cluster version, and the versions that each member supports
     Version(raise::VersionArgs),
     /// Raise the cluster version, once every member runs a build that supports it; this cannot be undone
@@ -161,6 +164,7 @@ pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
         ClusterCommand::ClaimToken(args) => (args.reach.json, claim_token::run(&args).await),
         ClusterCommand::Prefer(args) => (args.reach.json, prefer::run(&args).await),
         ClusterCommand::Policy(args) => (args.reach.json, policy::run(&args).await),
+        ClusterCommand::AcceptClock(args) => (args.reach.json, accept_clock::run(&args).await),
         ClusterCommand::Meet(args) => (args.reach.json, meet::run(&args).await),
         ClusterCommand::Token(args) => (args.reach.json, token::run(&args).await),
         ClusterCommand::Rejoin(args) => (args.reach.json, rejoin::run(&args).await),

@@ -11,6 +11,7 @@ mod audit;
 mod authorize;
 mod backup;
 mod claim;
+mod clock;
 mod error_response;
 mod events;
 mod health;
@@ -86,6 +87,7 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
         .route("/cluster/addresses", post(addresses::learn))
         .route("/cluster/claim-token", post(claim::give))
         .route("/cluster/claim-token/force", post(claim::force))
+        .route("/cluster/clock-step", get(clock::show).post(clock::accept))
         .route("/cluster/plan", post(members::plan))
         .route("/cluster/change", post(members::change))
         .route("/cluster/drain", post(members::drain))

@@ -49,3 +49,35 @@ async fn a_lock_keeps_its_deadline_and_price_under_a_leader_whose_clock_is_ahead
     locked.settled("captured").await;
     assert_eq!(locked.payment().await["amountMinor"], PRICE_MINOR);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lone_node_sells_by_its_own_count_until_an_operator_accepts_its_clock() {
+    let dir = TestDir::new();
+    let installed = dir.path().join("holdfast");
+    let offset = dir.path().join("offset");
+    let set_clock = |ahead: &str| {
+        fs::write(offset.with_extension("new"), ahead).unwrap();
+        fs::rename(offset.with_extension("new"), &offset).unwrap();
+    };
+    set_clock("+0");
+    let by_file =
+        format!("unset FAKETIME\nexport FAKETIME_TIMESTAMP_FILE='{}' FAKETIME_CACHE_DURATION=1", offset.display());
+    fs::write(&installed, format!("{AN_HOUR_AHEAD}\n{by_file}\nexec '{}' \"$@\"\n", program().display())).unwrap();
+    fs::set_permissions(&installed, Permissions::from_mode(0o755)).unwrap();
+    let mut cluster = Cluster::start(Plan { program: installed, ..plan(dir.path(), 1) }).await.unwrap();
+    let people = People::sign_up(&cluster).await;
+    let locked = people.lock_one().await;
+    assert_eq!(done(&cluster, 0, &["accept-clock"]), json!({ "accepted": null }));
+
+    set_clock("+2h");
+    let problems = async || people.as_operator(ApiRequest::get("/api/operator/problems")).await.body.to_string();
+    read_until("the step is a problem", problems, |listed| listed.contains("accept-clock")).await;
+    cluster.kill(0);
+    cluster.restart(0).unwrap();
+    cluster.wait_for_leader().await.unwrap();
+    people.lock_one().await;
+    assert_eq!(locked.shown().await["status"], "created");
+
+    assert!(done(&cluster, 0, &["accept-clock"])["accepted"].is_object());
+    locked.until("cancelled").await;
+}

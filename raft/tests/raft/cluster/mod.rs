@@ -2,6 +2,7 @@
 //! memory.
 
 mod archive;
+mod clock_steps;
 mod conflicting_logs;
 mod copies;
 mod counting;
