@@ -315,6 +315,10 @@ features! {
     RenamedPrices = 12,
     /// A buyer with many orders keeps the names and answers in those for coming shows.
     KeptNames = 12,
+    /// A gate's link can be replaced, and then still uploads its scans.
+    ReplacedGates = 12,
+    /// An order records every kind of email that the daily limit has withheld.
+    WithheldNews = 12,
 }
 
 impl Feature {

@@ -73,8 +73,13 @@ export async function upload(onRejectedUndo) {
     const batch = waiting.slice(0, isUndo ? 1 : Math.min(undoAt < 0 ? UPLOAD_MAX : undoAt, UPLOAD_MAX));
     const actions = batch.map((entry) => entry.action);
     const response = await (isUndo ? request("scans/undo", actions[0]) : request("scans/offline", { scans: actions }));
-    if (!response || (!response.ok && !isUndo)) return;
     const ids = new Set(batch.map((entry) => entry.id));
+    if (!response && isUndo && connection.isOnline && connection.isRevoked) {
+      // A replaced link undoes only its own scans, and must still upload those that follow.
+      changeJournal((entries) => entries.filter((entry) => !ids.has(entry.id)));
+      continue;
+    }
+    if (!response || (!response.ok && !isUndo)) return;
     const sentMs = Date.now();
     if (response.ok) changeJournal((entries) => entries.map((entry) => (ids.has(entry.id) ? { ...entry, sentMs } : entry)));
     else changeJournal((entries) => entries.filter((entry) => !ids.has(entry.id)));

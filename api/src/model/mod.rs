@@ -11,6 +11,7 @@ pub mod box_office;
 pub mod days;
 pub mod deliveries;
 pub mod discounts;
+pub mod gates;
 pub mod held;
 pub mod imports;
 pub mod jobs;

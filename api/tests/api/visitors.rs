@@ -4,7 +4,7 @@ use holdfast_api::RateLimits;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Quotas, VisitorQuotas};
 use holdfast_testkit::client::{Client, PASSWORD, new_email};
-use holdfast_testkit::gates::{Gate, buy, person, show_at, tonight};
+use holdfast_testkit::gates::{Gate, buy, show_at, tonight};
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::shows::{Show, each, rejected};
 use holdfast_testkit::world::World;
@@ -131,7 +131,7 @@ async fn a_long_search_is_rejected_and_a_long_word_is_still_found() {
 async fn a_gate_finds_twenty_holders_and_no_further_page() {
     let mut show = show_at(&Client::new().await, &tonight(), 0).await;
     for _ in 0..21 {
-        buy(&show, &person("guest").await, 2).await;
+        show.send("POST", "/issue", json!({"quantity": 2, "method": "complimentary", "name": "Guest"})).await.is(201);
     }
     let gate = Gate::of(&show.organiser, &show.id, "Door 1").await;
     for (search, rows) in [("guest", 40), ("g+u+e", 40), ("guest&limit=1000", 40), ("guest&limit=3", 3)] {

@@ -1324,6 +1324,19 @@ pub enum Command {
         amount: Decimal,
         tagged: NoFields,
     },
+    /// Ends a gate's link, and creates a gate like it. Replies `Gate`. Actor: those who may create it.
+    ReplaceGate {
+        show: ShowId,
+        gate: crate::id::GateId,
+        secret: crate::entities::GateSecret,
+        tagged: NoFields,
+    },
+    /// Like `RecordEmailWithheld`, for a later email about the order. Replies `Done` or `Unchanged`.
+    RecordNewsWithheld {
+        order: OrderId,
+        news: crate::entities::OrderNews,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

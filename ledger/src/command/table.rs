@@ -201,6 +201,7 @@ impl Command {
             RecordOutsideRefunds { .. } => since(Feature::LineRefunds),
             CreateGate { .. } => since(Feature::Gates),
             RevokeGate { .. } => since(Feature::Gates),
+            ReplaceGate { .. } => since(Feature::ReplacedGates),
             AdmitIssue { code, .. } => since(Feature::Gates)
                 .changes(Target::Ticket(code.ticket))
                 .audited_as(Action::AdmitTicket, Subject::Order(code.order)),
@@ -240,6 +241,7 @@ impl Command {
             }
             SetVisitorQuotas(_) => since(Feature::VisitorQuotas).audited_as(Action::SetPolicy, Subject::Cluster),
             RecordEmailWithheld { .. } => since(Feature::VisitorQuotas),
+            RecordNewsWithheld { .. } => since(Feature::WithheldNews),
             PutOrganiserWebhook { .. } => since(Feature::OrganiserWebhooks).audited_by_reply(Action::PutWebhook),
             RemoveOrganiserWebhook { webhook } => {
                 since(Feature::OrganiserWebhooks).audited_as(Action::RemoveWebhook, Subject::Webhook(*webhook))

@@ -195,6 +195,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SetQuotas(quotas) => cluster::set_quotas::run(entry, caller, quotas),
         Command::PreferLeaders { nodes, .. } => cluster::prefer_leaders::run(entry, caller, nodes),
         Command::SetVisitorQuotas(quotas) => cluster::set_visitor_quotas::run(entry, caller, quotas),
+        Command::RecordNewsWithheld { order, news, .. } => {
+            orders::record_email_withheld::news(entry, caller, *order, *news)
+        }
         Command::RecordEmailWithheld { order } => orders::record_email_withheld::run(entry, caller, *order),
         Command::SetShopSettings { changes, .. } => cluster::set_shop_settings::run(entry, caller, changes),
         Command::SetBranding(change) => cluster::set_branding::run(entry, caller, change),
@@ -250,6 +253,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::CreateTaggedGate { show, name, secret, tagged } => {
             door::create_gate::run(entry, caller, *show, name, *secret, tagged)
+        }
+        Command::ReplaceGate { show, gate, secret, .. } => {
+            door::replace_gate::run(entry, caller, *show, *gate, *secret)
         }
         Command::RevokeGate { show, gate } => door::revoke_gate::run(entry, caller, *show, *gate),
         Command::AdmitIssue { scanner, code, scan } => door::admit_issue::run(entry, caller, scanner, *code, *scan),

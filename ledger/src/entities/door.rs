@@ -42,7 +42,7 @@ pub struct Gate {
     pub name: String,
     pub secret: GateSecret,
     pub created_ms: u64,
-    /// `None` while the link works.
+    /// When it was revoked or replaced. `None` while the link works.
     pub revoked_ms: Option<u64>,
     /// The tickets of the door whose holders came in here.
     pub admitted: u32,
@@ -54,6 +54,8 @@ tagged_fields! {
     pub struct GateFields {
         /// The only categories that it lists and admits. Never empty.
         1 => categories: Vec<CategoryId>, since Feature::DayTickets.since();
+        /// The gate that has replaced it, until it is revoked as well. No command has this field.
+        2 => successor: GateId, since Feature::ReplacedGates.since();
     }
 }
 

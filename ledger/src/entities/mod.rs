@@ -119,7 +119,7 @@ pub use policy::Policy;
 pub use price::{CategoryPrice, PriceAccess, PriceFields, PriceId, PriceRules, Shift};
 pub use progress::{ConsumerId, Progress, ProgressRow};
 pub use question::{BUYER_NAME_ID, Question, QuestionFields, QuestionKind, QuestionScope};
-pub use quotas::{InvitationCount, Quotas, VisitorQuotas};
+pub use quotas::{InvitationCount, OrderNews, Quotas, VisitorQuotas};
 pub use rank::{Rank, RankError, RoomQueue, RoomToken, TokenSpan, TokenSubject};
 pub use refund::{
     ChargeAccount, ClaimFields, OrderRefund, OrderRefunds, RefundChannel, RefundCounts, RefundHold, RefundLine,

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::id::OrderId;
+
 /// Bounds on what one account may add. A cluster that was upgraded has none until an operator sets them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quotas {
@@ -48,4 +50,25 @@ pub struct InvitationCount {
     /// In days since the Unix epoch.
     pub day: u64,
     pub sent: u32,
+}
+
+/// An email about an order that follows its confirmation. The numbers are part of stored keys.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OrderNews {
+    Cancellation = 0,
+    /// The show has moved, or the tickets were corrected or exchanged.
+    Change = 1,
+    Message = 2,
+    Reminder = 3,
+    Refund = 4,
+}
+
+impl OrderNews {
+    pub const ALL: [OrderNews; 5] =
+        [OrderNews::Cancellation, OrderNews::Change, OrderNews::Message, OrderNews::Reminder, OrderNews::Refund];
+
+    /// Returns the key which records that such an email about an order was withheld.
+    pub(crate) fn key(self, order: OrderId) -> Vec<u8> {
+        [order.as_bytes().as_slice(), &[self as u8]].concat()
+    }
 }

@@ -51,6 +51,12 @@ impl<S: Read> Scan<'_, S> {
         self.holds(is_sellers && admitted == gate.admitted, || {
             format!("gate {id} is {gate:?}, a scan counts {admitted} admissions in a show of {:?}", show.organiser)
         });
+        if let Some(successor) = gate.tagged.successor {
+            let successor: Gate = self.state.row_required(Table::Gates, successor.as_bytes())?;
+            self.holds(gate.revoked_ms.is_some() && successor.door == gate.door, || {
+                format!("gate {id} is {gate:?}, and was replaced by {successor:?}")
+            });
+        }
         self.index(Table::GatesByDoor, &[&gate.door.key()[..], key].concat(), &())
     }
 

@@ -32,8 +32,8 @@ pub fn gate<S: Read>(state: &State<S>, id: GateId) -> Result<Option<Gate>, Store
     state.row(Table::Gates, id.as_bytes())
 }
 
-/// Returns whether a gate's link works.
-pub fn gate_is_open<S: Read>(state: &State<S>, gate: &Gate) -> Result<bool, StoreError> {
+/// Returns whether a gate's link works, or was replaced and still uploads its scans.
+pub fn gate_uploads<S: Read>(state: &State<S>, gate: &Gate) -> Result<bool, StoreError> {
     let seller: User = state.row_required(Table::Users, gate.door.seller.as_bytes())?;
     Ok(check_gate(gate, &seller).is_ok())
 }
@@ -49,6 +49,21 @@ pub fn gates<S: Read>(
     page(state, &list, after, limit, |key| {
         let id = GateId(id_at_end(list.table, key)?);
         Ok(Some((id, state.row_required(Table::Gates, id.as_bytes())?)))
+    })
+}
+
+/// Returns a step of a seller's gates whose links work, the newest first. It passes over the gates of all sellers.
+pub fn gates_of_seller<S: Read>(
+    state: &State<S>,
+    seller: UserId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(GateId, Gate)>, StoreError> {
+    let list = List { table: Table::Gates, prefix: &[], order: Direction::Descending };
+    step(state, &list, after, limit, |key| {
+        let gate: Gate = state.row_required(list.table, key)?;
+        let id = GateId(id_at_end(list.table, key)?);
+        Ok((gate.door.seller == seller && gate.revoked_ms.is_none()).then_some((id, gate)))
     })
 }
 
@@ -113,6 +128,30 @@ pub fn guests<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<DoorGuest>, StoreError> {
+    find_guests(state, door, search, comparable, after, limit)
+}
+
+/// Like [`guests`], but only the whole `address` finds a holder by theirs, so that no search reveals a part of one.
+pub fn guests_for_gate<S: Read>(
+    state: &State<S>,
+    door: Door,
+    (search, address): (&str, &str),
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<DoorGuest>, StoreError> {
+    let searched = |email: &str| if email.eq_ignore_ascii_case(address) { comparable(search) } else { String::new() };
+    find_guests(state, door, search, searched, after, limit)
+}
+
+/// `searched` returns the text that stands for a holder's address.
+fn find_guests<S: Read>(
+    state: &State<S>,
+    door: Door,
+    search: &str,
+    searched: impl Fn(&str) -> String,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<DoorGuest>, StoreError> {
     let typed = search.split([' ', ',']).filter(|word| !word.is_empty()).take(LOOKUP_WORDS_MAX);
     let spellings = |word: &str| [comparable(word), comparable(other_spelling(word).as_deref().unwrap_or(word))];
     let words: Vec<[String; 2]> = typed.map(spellings).collect();
@@ -125,8 +164,7 @@ pub fn guests<S: Read>(
     step(state, &list, after, limit, |key| {
         let holder = UserId(keys::id_at(key, 2 * ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?);
         if !words.is_empty() && last.replace(holder) != Some(holder) {
-            address =
-                accounts::personal(state, holder)?.map(|personal| comparable(&personal.email)).unwrap_or_default();
+            address = accounts::personal(state, holder)?.map(|personal| searched(&personal.email)).unwrap_or_default();
             let mut names = String::new();
             for order in if has_names { state.named_orders(holder)? } else { Vec::new() } {
                 names.extend(state.shown_name(holder, order)?.as_deref().map(comparable));

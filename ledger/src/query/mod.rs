@@ -79,7 +79,8 @@ pub use contested::{early_refusal, refusal_of_newcomer, refusal_of_ticket};
 pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries};
 pub use discounts::{KnownCode, code_text, discount, discount_codes, discounts, has_discounts, known_code};
 pub use door::{
-    DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guest_at_door, guests, guests_of_order, show_of_door,
+    DoorGuest, conflicts, door_counts, gate, gate_uploads, gates, gates_of_seller, guest_at_door, guests,
+    guests_for_gate, guests_of_order, show_of_door,
 };
 pub(crate) use edits::{CachedEntities, merged};
 pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
@@ -151,4 +152,6 @@ pub use transfers::{
 #[cfg(test)]
 mod tests;
 pub(crate) use visitors::is_replaceable;
-pub use visitors::{UnpaidTickets, is_email_withheld, tickets_to_replace, unpaid_tickets, visitor_quotas};
+pub use visitors::{
+    UnpaidTickets, is_email_withheld, tickets_to_replace, unpaid_tickets, visitor_quotas, withheld_emails,
+};

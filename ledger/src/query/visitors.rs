@@ -1,7 +1,7 @@
 //! Queries for the limits of one visitor, and for their unpaid orders.
 
 use super::tickets::ticket_required;
-use crate::entities::{Order, OrderStatus, Show, Ticket, User, VisitorQuotas};
+use crate::entities::{Order, OrderNews, OrderStatus, Show, Ticket, User, VisitorQuotas};
 use crate::id::{OrderId, ShowId, UserId};
 use crate::limits::LOCKS_PER_USER_MAX;
 use crate::state::State;
@@ -26,6 +26,13 @@ pub fn visitor_quotas<S: Read>(state: &State<S>) -> Result<VisitorQuotas, StoreE
 /// Returns whether an order's confirmation was not sent because of its recipient's daily limit.
 pub fn is_email_withheld<S: Read>(state: &State<S>, order: OrderId) -> Result<bool, StoreError> {
     Ok(state.store().get(Table::EmailsWithheld, order.as_bytes())?.is_some())
+}
+
+/// Returns whether an order's confirmation was withheld, and the kinds of later emails that were.
+pub fn withheld_emails<S: Read>(state: &State<S>, order: OrderId) -> Result<(bool, Vec<OrderNews>), StoreError> {
+    let keys = state.keys(Table::EmailsWithheld, order.as_bytes(), OrderNews::ALL.len() + 1)?;
+    let has = |wanted: &[u8]| keys.iter().any(|key| key[..] == *wanted);
+    Ok((has(order.as_bytes()), OrderNews::ALL.into_iter().filter(|news| has(&news.key(order))).collect()))
 }
 
 /// Returns the orders that hold tickets for a user, or for a guest's companions.

@@ -174,7 +174,8 @@ tables! {
     VisitorQuotas = 76,
     /// sender → [`InvitationCount`](crate::entities::InvitationCount).
     InvitationCounts = 77,
-    /// order → `()`, for orders whose confirmation was not sent because of the recipient's daily limit.
+    /// order → `()`, for orders whose confirmation was not sent because of the recipient's daily limit. From
+    /// version 12 also order, [`OrderNews`](crate::entities::OrderNews) → `()`.
     EmailsWithheld = 78,
     /// user → `()`, for users who were made administrators since version 6.
     Administrators = 74,

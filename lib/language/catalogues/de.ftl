@@ -1246,11 +1246,12 @@ door-type-or-paste-code = Code eingeben oder einfügen
 check = Prüfen
 door-name-email-or-order = Name, E-Mail oder Bestellnummer
 find = Suchen
-door-there-may-more-type = Es kann weitere geben. Geben Sie mehr vom Namen oder der Adresse ein.
-door-nobody-found-not-every = Niemand gefunden. Nicht jede Bestellung hat einen Namen: Versuchen Sie einen Teil der E-Mail-Adresse.
+door-there-may-more-type = Es kann weitere geben. Geben Sie mehr vom Namen oder die ganze Adresse ein.
+door-nobody-found-not-every = Niemand gefunden. Nicht jede Bestellung hat einen Namen: Versuchen Sie die ganze E-Mail-Adresse.
 last-scan = Letzter Scan:
 next = Weiter
 door-this-link-was-revoked = Dieser Link wurde widerrufen
+door-link-was-replaced = Mit einem ersetzten Link gescannt
 door-admits-nobody-any-more = Er lässt niemanden mehr ein. Bitten Sie den Veranstalter um einen neuen.
 door-count-conflicts-offline-scans =
     { $count ->

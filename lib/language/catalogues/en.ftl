@@ -1239,11 +1239,12 @@ door-type-or-paste-code = Type or paste a code
 check = Check
 door-name-email-or-order = Name, email or order number
 find = Find
-door-there-may-more-type = There may be more. Type more of the name or the address.
-door-nobody-found-not-every = Nobody found. Not every order has a name: try a part of the email address.
+door-there-may-more-type = There may be more. Type more of the name, or the whole address.
+door-nobody-found-not-every = Nobody found. Not every order has a name: try the whole email address.
 last-scan = Last scan:
 next = Next
 door-this-link-was-revoked = This link was revoked
+door-link-was-replaced = Scanned with a replaced link
 door-admits-nobody-any-more = It admits nobody any more. Ask the organiser for a new one.
 door-count-conflicts-offline-scans =
     { $count ->

@@ -1250,11 +1250,12 @@ door-type-or-paste-code = Escribe o pega un código
 check = Comprobar
 door-name-email-or-order = Nombre, correo o número de pedido
 find = Buscar
-door-there-may-more-type = Puede haber más. Escribe más del nombre o de la dirección.
-door-nobody-found-not-every = Sin resultados. No todos los pedidos tienen nombre: prueba con parte del correo.
+door-there-may-more-type = Puede haber más. Escribe más del nombre o la dirección completa.
+door-nobody-found-not-every = Sin resultados. No todos los pedidos tienen nombre: prueba con el correo completo.
 last-scan = Última lectura:
 next = Siguiente
 door-this-link-was-revoked = Este enlace se ha revocado
+door-link-was-replaced = Leída con un enlace sustituido
 door-admits-nobody-any-more = Ya no da acceso a nadie. Pide otro al organizador.
 door-count-conflicts-offline-scans =
     { $count ->

@@ -14,14 +14,14 @@ const REQUESTS: &str = "authorize capture create_account create_intent email giv
 
 /// The services' reports, besides the steps of a payment.
 const REPORTS: &str = "/deployment /instances /lost-charges /lost-charges/in-transit /lost-charges/movements \
-    /lost-charges/refunded /lost-charges/report /orders/withhold-email /payouts /problems /progress /test-emails \
-    /transfer-comparisons /users/link /webhooks /webhooks/disable";
+    /lost-charges/refunded /lost-charges/report /orders/withhold-email /orders/withhold-news /payouts /problems \
+    /progress /test-emails /transfer-comparisons /users/link /webhooks /webhooks/disable";
 
 /// The commands that move neither a seat nor money.
 const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket AdvanceRoom ChangeEmail ChangePassword \
     CheckPayoutAccount ChooseWorkplace ClaimOperator CloseRoom ConfirmContact ConnectPayoutAccount CorrectBuyerEmail \
     CorrectEmail CorrectReceipts CountTokens CreateApiKey CreateDate CreateGate CreateShow CreateTaggedDate \
-    CreateTaggedGate DisableWebhook EnableWebhook \
+    CreateTaggedGate DisableWebhook EnableWebhook RecordNewsWithheld ReplaceGate \
     EnterRoom EraseGuest EraseUser ForceClaimToken ForgetLocks InviteStaff MessageBuyers NoteOperation PinApiKey \
     PlaceSeats PreferLeaders PublishShow PutOrganiserLogo PutOrganiserWebhook PutPicture PutProfile PutRoom \
     PutTaggedProfile PutVenuePicture PutWebhook RaiseLineage RaiseVersion RecordEmailWithheld RecordLostAddress \
@@ -51,7 +51,7 @@ pub const EXCEPTIONS: &[(&str, &str)] = &[
     ("It needs an emailed link, which no client opens", "ClaimGuest CollectGuestOrders"),
     (
         "Seeds have no webhooks, alerts, test emails or limits on emails",
-        "/orders/withhold-email /problems /test-emails /webhooks /webhooks/disable",
+        "/orders/withhold-email /orders/withhold-news /problems /test-emails /webhooks /webhooks/disable",
     ),
 ];
 

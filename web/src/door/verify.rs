@@ -117,9 +117,9 @@ impl Verdict {
             Some(Rejection::Listed) => t!("door-listed-resale-holder-can"),
             Some(Rejection::Exchanged) => t!("door-exchanged-buyer-another-ticket"),
             Some(Rejection::Resold) => t!("door-resold-buyer-new-code"),
-            // Only a gate gives the last five reasons.
+            // Only a gate gives the last six reasons.
             Some(Rejection::Malformed | Rejection::OtherShow | Rejection::OtherSeller)
-            | Some(Rejection::OtherDay | Rejection::OtherGate | Rejection::Undone)
+            | Some(Rejection::OtherDay | Rejection::OtherGate | Rejection::Undone | Rejection::GateReplaced)
             | None => t!("door-no-ticket-ours-make"),
         }
     }

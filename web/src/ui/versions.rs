@@ -171,6 +171,10 @@ impl ClusterVersion {
         Feature::BankTransfers.enabled(self.0)
     }
 
+    pub fn has_replaced_gates(self) -> bool {
+        Feature::ReplacedGates.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

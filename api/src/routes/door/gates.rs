@@ -1,4 +1,4 @@
-//! The gates of a door, which only its seller creates, lists and revokes.
+//! The gates of a door, which only its seller creates, lists, replaces and revokes.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -8,18 +8,20 @@ use holdfast_ledger::entities::{Gate, GateFields, GateSecret, Permission};
 use holdfast_ledger::id::{CategoryId, GateId, ShowId};
 use holdfast_ledger::limits::{CATEGORIES_PER_SHOW_MAX, GATE_CHARS_MAX};
 use holdfast_ledger::outcome::Reply;
-use holdfast_ledger::query;
+use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::entry_window;
 use super::staff::Credentials;
-use crate::app::App;
+use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, PathTexts, acting, gate_token, idempotency, precondition};
+use crate::model::gates::ComingGate;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
@@ -48,7 +50,7 @@ impl GateBody<'_> {
         let ids =
             |raw| fields::array(raw, CATEGORIES_PER_SHOW_MAX)?.into_iter().map(|id| fields::id(Some(id))).collect();
         let categories = errors.optional(self.category_ids, ids, "categoryIds", "Must be a list of ids of categories");
-        errors.settle(name.map(|name| (name, GateFields { categories })))
+        errors.settle(name.map(|name| (name, GateFields { categories, successor: None })))
     }
 }
 
@@ -64,7 +66,7 @@ struct GateView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Vec<EntityId>>)]
     category_ids: Option<&'a [CategoryId]>,
-    /// The value of the `Gate-Token` header. Absent once the gate is revoked, like `url`.
+    /// The value of the `Gate-Token` header. Absent once the gate is revoked or replaced, like `url`.
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<String>,
     /// The link to the gate's page, for its staff.
@@ -77,6 +79,10 @@ struct GateView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     revoked_at: Option<Rfc3339>,
+    /// The gate that has replaced it at `revokedAt`. While this is present, its link still uploads scans.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    replaced_by: Option<GateId>,
 }
 
 impl<'a> GateView<'a> {
@@ -92,6 +98,7 @@ impl<'a> GateView<'a> {
             admitted: gate.admitted,
             created_at: rfc3339(gate.created_ms),
             revoked_at: gate.revoked_ms.map(rfc3339),
+            replaced_by: gate.tagged.successor,
         }
     }
 }
@@ -123,11 +130,15 @@ pub async fn create(
         Some(_) => Command::CreateTaggedGate { show, name, secret, tagged },
         None => Command::CreateGate { show, name, secret },
     };
-    let done = app.propose(caller.actor(), key, command).await??;
+    created(&app, app.propose(caller.actor(), key, command).await??).await
+}
+
+/// Responds with the gate that a command has created.
+async fn created(app: &App, done: Done) -> Result<Response, ApiError> {
     let Reply::Gate { gate: id } = done.reply else { unreachable!("creating a gate replies with its id") };
     let seen = app.read_own(done.index, |state| query::gate(state, id)).await?;
     let gate = seen.value.ok_or_else(|| ApiError::not_found("gate_not_found").log_index(seen.index))?;
-    Ok(marked(json(StatusCode::CREATED, &GateView::new(&app, id, &gate), seen.index), done.replayed))
+    Ok(marked(json(StatusCode::CREATED, &GateView::new(app, id, &gate), seen.index), done.replayed))
 }
 
 /// `GET /api/shows/:id/gates`: returns the caller's gates of a show, oldest first, with the revoked ones.
@@ -148,8 +159,62 @@ pub async fn list(
     Ok(listing.respond(&seen, |(id, gate)| GateView::new(&app, *id, gate)))
 }
 
-/// `DELETE /api/shows/:id/gates/:gateId`: revokes a gate's link permanently. Its admissions stay. Scans that it has not
-/// uploaded yet are lost.
+/// `GET /api/organisers/me/gates`: returns the working gates of all shows that are neither over nor cancelled, the
+/// newest first. A page can be empty and still have a next one.
+#[utoipa::path(
+    get, path = "/api/organisers/me/gates", tag = "door", security(("session" = [])), params(PageQuery),
+    responses((status = 200, description = "A page of gates", body = Vec<ComingGate>))
+)]
+pub async fn coming(
+    State(app): State<App>,
+    caller: Caller,
+    LongListing(listing): LongListing,
+) -> Result<Response, ApiError> {
+    let seller = acting::workplace(&app, &caller, Permission::Shows, Consistency::Linearizable).await?;
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let page = query::gates_of_seller(state, seller, after, limit)?;
+        let now_ms = app.time_of(state).now_ms;
+        let mut rows = Vec::new();
+        for (id, gate) in page.rows {
+            let show = query::show(state, gate.door.show)?;
+            let show = show.filter(|show| !show.is_cancelled() && now_ms <= *entry_window::of_show(show).end());
+            rows.extend(show.map(|show| ComingGate {
+                id,
+                name: gate.name,
+                show_id: gate.door.show,
+                starts_at: rfc3339(show.details.starts_ms),
+                time_zone: entry_window::zone_of(&show.details).name().into(),
+                show_name: show.details.name,
+            }));
+        }
+        Ok(Page { rows, next: page.next })
+    };
+    Ok(listing.respond(&listing.search_long(&app, find).await?, |gate| gate))
+}
+
+/// `POST /api/shows/:id/gates/:gateId/replace`: ends a gate's link, and creates a gate with its name and categories.
+/// The old link only uploads its scans from then on. A repetition returns the same gate. Requires cluster version 12.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/gates/{gateId}/replace", tag = "door", security(("session" = [])),
+    responses(
+        (status = 201, description = "The new gate, with its link", body = GateView),
+        (status = 409, description = "The show has too many gates", body = Problem),
+    )
+)]
+pub async fn replace(
+    State(app): State<App>,
+    caller: Caller,
+    PathTexts(id, gate): PathTexts,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let (show, gate) = (path_id(&id, "id")?, path_id(&gate, "gateId")?);
+    precondition::check_untagged(&headers)?;
+    let command = Command::ReplaceGate { show, gate, secret: GateSecret(rand::random()), tagged: Default::default() };
+    created(&app, app.propose(caller.actor(), None, command).await??).await
+}
+
+/// `DELETE /api/shows/:id/gates/:gateId`: revokes a gate's link permanently. Its admissions stay. Unlike a replaced
+/// link, it uploads no more scans.
 #[utoipa::path(
     delete, path = "/api/shows/{id}/gates/{gateId}", tag = "door", security(("session" = [])), params(IfMatchParam),
     responses((status = 204, description = "The link no longer works"))

@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::entry_window;
+use super::masking::masked;
 use super::staff::{Credentials, Staff};
 use super::view::{DoorTicket, DoorTickets};
 use crate::app::signing_key::base64url_encode;
@@ -161,7 +162,7 @@ pub async fn door_list(
 #[into_params(parameter_in = Query)]
 pub struct GuestsQuery {
     /// An order's number or external id, a seat such as `C12`, or parts of the holder's name and email address.
-    /// A gate must send at least 3 characters.
+    /// A gate must send at least 3 characters, and finds an address only by the whole of it.
     q: Option<String>,
 }
 
@@ -174,6 +175,7 @@ struct GuestView {
     #[serde(flatten)]
     ticket: DoorTicket,
     /// The holder's email address. Absent if their account is erased, and empty if the box office took none.
+    /// A gate gets it masked, as `a•••@e•••.com`.
     #[serde(skip_serializing_if = "Option::is_none")]
     email: Option<String>,
     /// Why the ticket admits nobody at the moment, apart from an earlier admission.
@@ -191,7 +193,8 @@ fn guest_views(state: &Ledger, staff: &Staff, guests: Vec<DoorGuest>) -> Result<
         Ok(GuestView {
             discount_code: code.map_or(Ok(None), |code| query::code_text(state, code))?,
             holder: guest.holder,
-            email: query::personal(state, guest.holder)?.map(|personal| personal.email),
+            email: query::personal(state, guest.holder)?
+                .map(|personal| if staff.gate.is_some() { masked(&personal.email) } else { personal.email }),
             reason: guest.void.map(Rejection::from),
             ticket: tickets.of_guest(guest)?,
         })
@@ -242,8 +245,9 @@ pub async fn guests(
     if staff.gate.is_some()
         && normalised(search).chars().filter(|c| c.is_alphanumeric()).count() < LOOKUP_CHARACTERS_MIN
     {
-        let message =
-            format!("Type at least {LOOKUP_CHARACTERS_MIN} characters of the name or address, or the order number");
+        let message = format!(
+            "Type at least {LOOKUP_CHARACTERS_MIN} characters of the name, or the whole address or order number"
+        );
         return Err(ApiError::bad_field("q", "invalid", message));
     }
     if !search.is_empty() {
@@ -252,8 +256,13 @@ pub async fn guests(
             return Ok(listing.respond(&seen, |row| row));
         }
     }
+    // An address is stored with its domain in Punycode.
+    let address = holdfast_intake::email::read(search).unwrap_or_else(|_| search.to_string());
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let Page { rows, next } = query::guests(state, door, search, after, limit)?;
+        let Page { rows, next } = match staff.gate {
+            Some(_) => query::guests_for_gate(state, door, (search, &address), after, limit)?,
+            None => query::guests(state, door, search, after, limit)?,
+        };
         Ok(Page { rows: guest_views(state, &staff, rows)?, next })
     };
     if staff.gate.is_some() && listing.after.is_some() {

@@ -7,6 +7,7 @@ mod barcodes;
 pub mod entry_window;
 mod gates;
 mod lists;
+mod masking;
 mod offline;
 mod scans;
 pub mod staff;
@@ -25,6 +26,10 @@ pub fn routes() -> ApiRoutes {
         .errors(&["gate_not_found too_many_gates"])
         .route(routes!(gates::revoke), Need::Sell, Load::Exempt)
         .errors(&["gate_not_found"])
+        .route(routes!(gates::replace), Need::Sell, Load::Exempt)
+        .errors(&["too_many_gates", GATES])
+        .route(routes!(gates::coming), Need::Sell, Load::Exempt)
+        .long_pages()
         .route(routes!(lists::door), Need::SellOrRead, Load::Exempt)
         .errors(&[GATES])
         .route(routes!(lists::door_list), Need::Sell, Load::Exempt)

@@ -89,11 +89,15 @@ struct UploadedView {
 }
 
 fn reason_of(refusal: &Refusal) -> Rejection {
-    Rejection::of(refusal).unwrap_or(Rejection::UnknownOrder)
+    match refusal {
+        Refusal::GateRevoked => Rejection::GateReplaced,
+        _ => Rejection::of(refusal).unwrap_or(Rejection::UnknownOrder),
+    }
 }
 
 /// `POST /api/shows/:id/scans/offline`: records the admissions that a gate made offline. A scan that would have been
-/// rejected becomes a conflict. A repeated upload changes nothing. For the seller or a gate.
+/// rejected becomes a conflict. A repeated upload changes nothing. For the seller or a gate, also with a
+/// replaced link.
 #[utoipa::path(
     post, path = "/api/shows/{id}/scans/offline", tag = "door", security(("session" = []), ("gate" = [])),
     request_body = UploadBody,
@@ -106,7 +110,7 @@ pub async fn upload(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let scans = body.parse_known::<UploadBody>()?.read()?;
-    let staff = credentials.check(&app, &id).await?;
+    let staff = credentials.check_or_replaced(&app, &id).await?;
     let command = Command::UploadScans { scanner: staff.scanner(), scans };
     let done = app.propose(staff.actor, None, command).await??;
     let Reply::Conflicts(conflicts) = &done.reply else { unreachable!("an upload replies with its conflicts") };

@@ -250,7 +250,7 @@ pub async fn undo(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (ticket, scan) = body.parse_known::<UndoBody>()?.read()?;
-    let staff = credentials.check(&app, &id).await?;
+    let staff = credentials.check_or_replaced(&app, &id).await?;
     let command = Command::UndoAdmission { scanner: staff.scanner(), ticket, scan };
     Ok(no_content(app.propose(staff.actor, None, command).await??.index))
 }

@@ -82,10 +82,19 @@ impl Credentials {
     /// Checks the credentials for the show whose id is in the path. The read is linearizable, so later reads of the
     /// request need not contact the leader.
     pub async fn check(self, app: &App, show: &str) -> Result<Staff, ApiError> {
+        self.read(app, show, false).await
+    }
+
+    /// Like [`Credentials::check`], but passes a replaced link too. The ledger decides what that may still record.
+    pub async fn check_or_replaced(self, app: &App, show: &str) -> Result<Staff, ApiError> {
+        self.read(app, show, true).await
+    }
+
+    async fn read(self, app: &App, show: &str, passes_replaced: bool) -> Result<Staff, ApiError> {
         let seen = match self {
             Credentials::Token(token) => {
                 let show = path_id(show, "id")?;
-                app.read(Consistency::Linearizable, |state| at_gate(state, show, &token)).await?
+                app.read(Consistency::Linearizable, |state| at_gate(state, show, &token, passes_replaced)).await?
             }
             Credentials::Session(caller) => {
                 let caller = caller?;
@@ -106,12 +115,17 @@ fn signed_in(state: &Ledger, show: ShowId, caller: &Caller) -> Result<Result<Sta
     Ok(show.map(|show| Staff { door, show, gate: None, actor: caller.actor(), finds_orders, sees_codes }))
 }
 
-fn at_gate(state: &Ledger, show: ShowId, text: &str) -> Result<Result<Staff, Refusal>, StoreError> {
+fn at_gate(
+    state: &Ledger,
+    show: ShowId,
+    text: &str,
+    passes_replaced: bool,
+) -> Result<Result<Staff, Refusal>, StoreError> {
     let found = gate_token::find(state, text)?.filter(|(_, gate)| gate.door.show == show);
     let (Some((id, gate)), Some(show)) = (found, query::show(state, show)?) else {
         return Ok(Err(Refusal::GateNotFound));
     };
-    if !query::gate_is_open(state, &gate)? {
+    if !query::gate_uploads(state, &gate)? || gate.revoked_ms.is_some() && !passes_replaced {
         return Ok(Err(Refusal::GateRevoked));
     }
     Ok(Ok(Staff {

@@ -66,6 +66,9 @@ pub enum Rejection {
     /// The ledger was restored, and does not have the key that it names. The holder gets a new code by opening the
     /// ticket again.
     UnknownKey,
+    /// In an upload: the link is replaced, and the scan is from after that, or from more than a day before the doors
+    /// open. The ticket stays unused.
+    GateReplaced,
 }
 
 impl From<Void> for Rejection {

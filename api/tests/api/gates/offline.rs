@@ -48,3 +48,40 @@ async fn an_upload_reports_double_entries_and_void_tickets_once() {
     let undated = json!({"scans": [scans[0], scan(row(&tickets[0]), "d", 99)]});
     rejected(&south.post("scans/offline", undated).await, 400, "invalid", Some("scans[1].scannedAt"));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_replaced_link_reads_nothing_and_uploads_its_scans() {
+    let mut show = show_at(&Client::new().await, &tonight(), 0).await;
+    let tickets = buy(&show, &Client::new().await, 2).await;
+    let old = Gate::of(&show.organiser, &show.id, "North").await;
+    let rows = old.get("door-list").await.is(200).body;
+    let mut recent = scan(&rows[0], "a", 10);
+    recent["scannedAt"] = old.get("door").await.body["now"].clone();
+    let new = show.send("POST", &format!("/gates/{}/replace", old.id), json!({})).await.is(201).body;
+    assert_eq!(show.send("GET", "/gates", Value::Null).await.body[0]["replacedBy"], new["id"]);
+
+    for route in ["door", "door-list", "guests?q=anna", "conflicts"] {
+        rejected(&old.get(route).await, 403, "gate_revoked", None);
+    }
+    rejected(&old.post("scans", json!({"code": tickets[0]["code"], "scanId": "1"})).await, 403, "gate_revoked", None);
+    let uploaded = old.post("scans/offline", json!({"scans": [recent, scan(&rows[1], "b", 10)]})).await.is(200);
+    assert_eq!(uploaded.body, json!([{}, {"conflict": "gate_replaced"}]));
+    old.post("scans/undo", json!({"ticketId": rows[0]["ticketId"], "scanId": "a"})).await.is(204);
+
+    let client = holdfast_testkit::client::nobody().with("gate-token", new["token"].as_str().unwrap());
+    assert_eq!(Gate { client, ..old }.verdict(&tickets[1], "2").await, "in");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_organiser_lists_only_their_working_gates_of_coming_shows() {
+    let mut organiser = Client::new().await;
+    let mut gates = Vec::new();
+    for (seller, name) in [(&organiser, "Cancelled"), (&organiser, "Revoked"), (&Client::new().await, "Foreign")] {
+        let show = show_at(seller, crate::shows::START, 0).await;
+        gates.push(Gate::of(seller, &show.id, name).await);
+    }
+    assert!(organiser.post(&format!("{}/cancel", gates[0].show), json!({})).await.status < 300);
+    organiser.send("DELETE", &format!("{}/gates/{}", gates[1].show, gates[1].id), None).await.is(204);
+    Gate::of(&organiser, &show_at(&organiser, &tonight(), 0).await.id, "Tonight").await;
+    assert_eq!(each(&organiser.get("/api/organisers/me/gates").await.is(200).body, "name"), ["Tonight"]);
+}

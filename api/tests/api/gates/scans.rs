@@ -91,7 +91,8 @@ async fn a_void_code_names_its_reason() {
     let offer = buyer.post("/api/transfers", json!({"ticketIds": [tickets[0]["ticketId"]]})).await.is(201);
     friend.post("/api/transfers/accept", json!({"token": offer.body["token"]})).await.is(200);
     assert_eq!(gate.verdict(&tickets[0], "2").await, "transferred");
-    let found = gate.get("guests?q=friend").await.is(200).body;
+    let address = friend.get("/api/users/currentuser").await.body["currentUser"]["email"].clone();
+    let found = gate.get(&format!("guests?q={}", address.as_str().unwrap())).await.is(200).body;
     assert_eq!((each(&found, "ticketId"), each(&found, "issue")), (vec![&tickets[0]["ticketId"]], vec![&json!(1)]));
     assert_eq!(gate.verdict(&friend.get("/api/users/me/tickets").await.is(200).body[0], "3").await, "in");
 
@@ -151,14 +152,22 @@ async fn a_retried_creation_returns_the_same_gate() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_guest_is_found_by_address_or_order_number_until_they_are_erased() {
+async fn a_gate_finds_a_guest_by_whole_address_or_order_number_until_they_are_erased() {
     let show = show_at(&Client::new().await, &tonight(), 0).await;
     let mut anna = person("Anna.Muller").await;
     buy(&show, &person("annabel").await, 1).await;
     let tickets = buy(&show, &anna, 2).await;
     let gate = Gate::of(&show.organiser, &show.id, "Door 1").await;
-    assert_eq!(gate.get("guests?q=anna").await.is(200).body.as_array().unwrap().len(), 3);
-    let found = gate.get("guests?q=m%C3%BCller%20ANNA").await.is(200).body;
+    let mut organiser = show.organiser.clone();
+    assert_eq!(organiser.get(&show.path("/guests?q=anna")).await.is(200).body.as_array().unwrap().len(), 3);
+    let in_office = organiser.get(&show.path("/guests?q=m%C3%BCller%20ANNA")).await.is(200).body;
+    let address = in_office[0]["email"].as_str().unwrap();
+    for part in ["anna", ".com", &address[1..], &address[..address.len() - 1]] {
+        assert_eq!(gate.get(&format!("guests?q={part}")).await.is(200).body, json!([]), "{part}");
+    }
+    let by_address = format!("guests?q={}", address.to_uppercase());
+    let found = gate.get(&by_address).await.is(200).body;
+    assert_eq!(found[0]["email"], "A•••@t•••.com");
     assert_eq!(each(&found, "ticketId"), [&tickets[0]["ticketId"], &tickets[1]["ticketId"]]);
     let by_number = format!("guests?q=%23{}", found[0]["orderNumber"].as_str().unwrap().to_lowercase());
     assert_eq!(gate.get(&by_number).await.is(200).body, found);
@@ -168,6 +177,6 @@ async fn a_guest_is_found_by_address_or_order_number_until_they_are_erased() {
     assert_eq!(gate.verdict(&tickets[0], "2").await, "admitted");
 
     assert!(anna.send("DELETE", "/api/users/me", Some(json!({ "password": PASSWORD }))).await.status < 300);
-    assert_eq!(gate.get("guests?q=muller").await.is(200).body, json!([]));
+    assert_eq!(gate.get(&by_address).await.is(200).body, json!([]));
     assert_eq!(each(&gate.get(&by_number).await.is(200).body, "email"), [&Value::Null; 2]);
 }

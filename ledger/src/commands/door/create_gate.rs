@@ -6,8 +6,8 @@
 //!
 //! Stories: "a gate admits the tickets of its door", "a gate admits its categories".
 
-use crate::entities::{Gate, GateFields, GateSecret, Permission};
-use crate::entry::{Caller, Decided, Entry};
+use crate::entities::{Door, Gate, GateFields, GateSecret, Permission};
+use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{GateId, ShowId};
 use crate::limits::{GATE_CHARS_MAX, GATES_PER_DOOR_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
@@ -27,6 +27,9 @@ pub(crate) fn run<S: Write>(
     if !is_name(name, GATE_CHARS_MAX) {
         return Err(Refusal::Invalid { field: Field::Name }.into());
     }
+    if tagged.successor.is_some() {
+        return Err(Refusal::GateNotFound.into());
+    }
     if let Some(categories) = &tagged.categories {
         let own = &entry.show_required(show)?.categories;
         let are_own = (1..=own.len()).contains(&categories.len()) && categories.iter().all(|id| own.contains(id));
@@ -34,6 +37,17 @@ pub(crate) fn run<S: Write>(
             return Err(Refusal::Invalid { field: Field::GateCategories }.into());
         }
     }
+    Ok(Reply::Gate { gate: insert(entry, door, name, secret, tagged)? })
+}
+
+/// Adds a gate, unless the door has too many.
+pub(super) fn insert<S: Write>(
+    entry: &mut Entry<S>,
+    door: Door,
+    name: &str,
+    secret: GateSecret,
+    tagged: &GateFields,
+) -> Result<GateId, Stop> {
     if entry.state.door_counts(door)?.gates >= GATES_PER_DOOR_MAX {
         return Err(Refusal::TooMany { what: Bound::Gates, max: GATES_PER_DOOR_MAX }.into());
     }
@@ -50,5 +64,5 @@ pub(crate) fn run<S: Write>(
     entry.state.insert(Table::Gates, id.as_bytes(), &gate)?;
     entry.state.mark(Table::GatesByDoor, &[&door.key()[..], id.as_bytes()].concat())?;
     entry.change_door(door, |counts| counts.gates += 1)?;
-    Ok(Reply::Gate { gate: id })
+    Ok(id)
 }

@@ -2,6 +2,7 @@
 //! cluster.
 //!
 //! - With `scan`, only that scan's admission is undone, so a retry never undoes a later one.
+//! - A replaced gate undoes only a scan of its own, which it must name.
 //! - Each undo is audited, and a ticket has a bounded number of them.
 //!
 //! Story: "a scan is undone".
@@ -23,9 +24,13 @@ pub(crate) fn run<S: Write>(
     id: TicketId,
     scan: Option<u64>,
 ) -> Decided {
-    let checkpoint = entry.checkpoint(caller, scanner)?;
-    let ticket = entry.ticket_at(&checkpoint, id)?;
+    let checkpoint = entry.checkpoint_or_replaced(caller, scanner)?;
     let last: Option<LastScan> = entry.state.row(Table::LastScans, id.as_bytes())?;
+    let is_own = scan.is_some() && last.is_some_and(|last| (last.id, last.gate) == (scan, checkpoint.gate));
+    if checkpoint.replaced_ms.is_some() && !is_own {
+        return Err(Refusal::GateRevoked.into());
+    }
+    let ticket = entry.ticket_at(&checkpoint, id)?;
     let is_meant = scan.is_none() || last.is_some_and(|last| last.id == scan);
     if is_meant && last.is_some_and(|last| last.is_undone) {
         return unchanged();

@@ -6,9 +6,12 @@
 //!   a conflict is only in the reply.
 //! - Since version 7, the scan of a ticket that was listed meanwhile ends the listing, unless it is paid for. A scan
 //!   from before a postponement is ignored.
+//! - Since version 12, a replaced gate uploads too. Its holder chooses the times and may have been dismissed, so only a
+//!   scan from between the day before the show and the replacement uses a ticket up. Any other is a conflict.
 //! - A repeated upload changes nothing and has the same reply.
 //!
-//! Stories: "offline scans report their conflicts", "an offline scan ends a listing".
+//! Stories: "offline scans report their conflicts", "an offline scan ends a listing", "a replaced gate uploads its
+//! earlier scans".
 
 use crate::command::{OfflineScan, Scanner};
 use crate::entities::{Conflict, Door};
@@ -19,13 +22,16 @@ use crate::outcome::{Refusal, Reply};
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
+/// How long before the doors open the scans of a replaced gate count, in milliseconds.
+const BEFORE_DOORS_MS: u64 = 24 * 3_600_000;
+
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
     scanner: &Scanner,
     scans: &[OfflineScan],
 ) -> Decided {
-    let checkpoint = entry.checkpoint(caller, scanner)?;
+    let checkpoint = entry.checkpoint_or_replaced(caller, scanner)?;
     let door = checkpoint.door().ok_or(Refusal::ShowNotFound)?;
     if checkpoint.gate.is_none() {
         entry.own_door(caller, door.show, crate::entities::Permission::Door)?;
@@ -57,10 +63,15 @@ fn record<S: Write>(
     if entry.state.is_for_earlier_date(Some(door.show), scanned_ms)? {
         return Ok(None);
     }
-    if settle(entry.ticket_at(checkpoint, code.ticket))?.is_ok() {
-        entry.end_listing_of_used(code)?;
-    }
-    let Err(refusal) = settle(entry.admit(checkpoint, code, Some(id), scanned_ms))? else { return Ok(None) };
+    let refusal = if counts(entry, checkpoint, door, scanned_ms)? {
+        if settle(entry.ticket_at(checkpoint, code.ticket))?.is_ok() {
+            entry.end_listing_of_used(code)?;
+        }
+        let Err(refusal) = settle(entry.admit(checkpoint, code, Some(id), scanned_ms))? else { return Ok(None) };
+        refusal
+    } else {
+        Refusal::GateRevoked
+    };
     if entry.state.door_counts(door)?.conflicts < CONFLICTS_PER_DOOR_MAX {
         let gate = checkpoint.name.clone();
         let conflict = Conflict { order: code.order, gate, scanned_ms, refusal: refusal.clone() };
@@ -68,4 +79,17 @@ fn record<S: Write>(
         entry.change_door(door, |counts| counts.conflicts += 1)?;
     }
     Ok(Some(refusal))
+}
+
+/// Returns whether a scan at this time can use a ticket up.
+fn counts<S: Write>(
+    entry: &mut Entry<S>,
+    checkpoint: &Checkpoint,
+    door: Door,
+    scanned_ms: u64,
+) -> Result<bool, StoreError> {
+    let Some(replaced_ms) = checkpoint.replaced_ms else { return Ok(true) };
+    let details = &entry.show_required(door.show)?.details;
+    let doors_ms = details.doors_ms.unwrap_or(details.starts_ms);
+    Ok((doors_ms.saturating_sub(BEFORE_DOORS_MS)..=replaced_ms).contains(&scanned_ms))
 }

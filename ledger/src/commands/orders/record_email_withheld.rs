@@ -3,9 +3,11 @@
 //!
 //! The order gets a new version, so that its open page tells the buyer.
 //!
-//! Story: "emails are limited by sender".
+//! Since version 12, `RecordNewsWithheld` records the same of a later email, for the show's staff.
+//!
+//! Stories: "emails are limited by sender", "an order records each kind of withheld email".
 
-use crate::entities::OrderStatus;
+use crate::entities::{OrderNews, OrderStatus};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::OrderId;
@@ -22,5 +24,16 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) 
     }
     entry.state.mark(Table::EmailsWithheld, id.as_bytes())?;
     entry.update_order(id, &mut order, EventType::OrderUpdated, |_| ())?;
+    Ok(Reply::Done)
+}
+
+pub(crate) fn news<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, news: OrderNews) -> Decided {
+    caller.operator_or_notifications()?;
+    let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
+    let was_sold = matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded);
+    if !was_sold || query::withheld_emails(entry.state, id)?.1.contains(&news) {
+        return unchanged();
+    }
+    entry.state.mark(Table::EmailsWithheld, &news.key(id))?;
     Ok(Reply::Done)
 }

@@ -30,6 +30,8 @@ pub(crate) struct Checkpoint {
     account: Option<Caller>,
     pub gate: Option<GateId>,
     pub name: String,
+    /// When its gate was replaced. `None` unless it was.
+    pub replaced_ms: Option<u64>,
     /// Those of its gate. An account has none.
     fields: GateFields,
 }
@@ -62,9 +64,11 @@ impl<S: Read> State<S> {
     }
 }
 
-/// Checks that a gate's link works. It ends with its revocation, and while its seller is banned or erased.
+/// Checks that a gate's link works, or was replaced. It ends with its revocation, and while its seller is banned or
+/// erased.
 pub(crate) fn check_gate(gate: &Gate, seller: &User) -> Result<(), Refusal> {
-    if gate.revoked_ms.is_none() && seller.in_good_standing() { Ok(()) } else { Err(Refusal::GateRevoked) }
+    let is_revoked = gate.revoked_ms.is_some() && gate.tagged.successor.is_none();
+    if !is_revoked && seller.in_good_standing() { Ok(()) } else { Err(Refusal::GateRevoked) }
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -85,6 +89,12 @@ impl<S: Write> Entry<'_, S> {
 
     /// Checks that the caller may scan.
     pub fn checkpoint(&mut self, caller: &Caller, scanner: &Scanner) -> Result<Checkpoint, Stop> {
+        let checkpoint = self.checkpoint_or_replaced(caller, scanner)?;
+        if checkpoint.replaced_ms.is_some() { Err(Refusal::GateRevoked.into()) } else { Ok(checkpoint) }
+    }
+
+    /// Checks that the caller may scan, or did so with a link that has been replaced.
+    pub fn checkpoint_or_replaced(&mut self, caller: &Caller, scanner: &Scanner) -> Result<Checkpoint, Stop> {
         let (show, name) = match scanner {
             Scanner::Account { show, gate } => (*show, gate),
             Scanner::Gate(id) => {
@@ -97,6 +107,7 @@ impl<S: Write> Entry<'_, S> {
                     account: None,
                     gate: Some(*id),
                     name: gate.name,
+                    replaced_ms: gate.revoked_ms,
                     fields: gate.tagged,
                 });
             }
@@ -112,6 +123,7 @@ impl<S: Write> Entry<'_, S> {
             account: seller.map(|_| *caller),
             gate: None,
             name: in_one_line(name, GATE_CHARS_MAX)?,
+            replaced_ms: None,
             fields: GateFields::default(),
         })
     }

@@ -305,8 +305,14 @@ fn at_the_door() -> BoxedStrategy<Command> {
     let offline = (number(), code(), number()).prop_map(|(id, code, scanned_ms)| OfflineScan { id, code, scanned_ms });
     prop_oneof![
         (show(), name()).prop_map(|(show, name)| Command::CreateGate { show, name, secret: GateSecret([7; 16]) }),
+        (show(), id()).prop_map(|(show, gate)| Command::ReplaceGate {
+            show,
+            gate: GateId(gate),
+            secret: GateSecret([8; 16]),
+            tagged: Default::default()
+        }),
         (show(), name(), maybe(vec(id().prop_map(CategoryId), 0..3))).prop_map(|(show, name, categories)| {
-            let tagged = holdfast_ledger::entities::GateFields { categories };
+            let tagged = holdfast_ledger::entities::GateFields { categories, successor: None };
             Command::CreateTaggedGate { show, name, secret: GateSecret([7; 16]), tagged }
         }),
         (show(), id()).prop_map(|(show, gate)| Command::RevokeGate { show, gate: GateId(gate) }),
@@ -979,6 +985,8 @@ fn about_settings() -> BoxedStrategy<Command> {
             })
         }),
         order().prop_map(|order| Command::RecordEmailWithheld { order }),
+        (order(), proptest::sample::select(holdfast_ledger::entities::OrderNews::ALL.to_vec()))
+            .prop_map(|(order, news)| Command::RecordNewsWithheld { order, news, tagged: Default::default() }),
         order().prop_map(|order| Command::RecordLostAddress {
             order,
             email: "lost@example.com".into(),

@@ -125,7 +125,9 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
                 arguments.take_key("bytes").unwrap_or("32").parse()?
             ],
         },
-        "gate" | "revoke_gate" | "scan" | "undo" | "upload" => super::door::command(&line.name, &mut arguments, story)?,
+        "gate" | "revoke_gate" | "replace_gate" | "scan" | "undo" | "upload" => {
+            super::door::command(&line.name, &mut arguments, story)?
+        }
         "policy" => Command::SetPolicy(policy(story.state().meta().policy.clone(), &mut arguments)?),
         name => match super::shows::command(name, &mut arguments, story)? {
             Some(command) => command,

@@ -5,13 +5,13 @@
 //! | `provider sandbox\|test\|live`, `quota 2` | sets the payment provider, and the tickets that a seller may list |
 //! | `provider elsewhere` | records that a node leaves payments to a service |
 //! | `payments: lost_charge pi_1 o1 2000`, `payments: reconciled 2` | a charge in US cents that a restore lost; the end of the comparison |
-//! | `invitations 2 [50]`, `withhold o1` | sets a sender's invitations and an address's share; withholds an order's email |
+//! | `invitations 2 [50]`, `withhold o1 [refund]` | sets a sender's invitations and an address's share; withholds an order's email |
 //! | `emailed 1 3 [0]` | the emails of events 1 to 3, in lineage 0, are done |
 //! | `prefer "1,2"`, `prefer none` | names the nodes that should lead |
 //! | `settle pi_1 refunding\|refunded\|kept` | decides about a lost charge |
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{ConsumerId, LostChargeStatus, Progress, Provider, Quotas, VisitorQuotas};
+use holdfast_ledger::entities::{ConsumerId, LostChargeStatus, OrderNews, Progress, Provider, Quotas, VisitorQuotas};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::storage::store::Write;
@@ -51,7 +51,17 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             show_percent_per_address_max: arguments.next_pos().map(str::parse).transpose()?,
             ..VisitorQuotas::default()
         }),
-        "withhold" => Command::RecordEmailWithheld { order: OrderId(story.names.id(&first)?) },
+        "withhold" => {
+            let order = OrderId(story.names.id(&first)?);
+            match arguments.next_pos() {
+                Some(name) => {
+                    let is_named = |news: &OrderNews| format!("{news:?}").eq_ignore_ascii_case(name);
+                    let news = OrderNews::ALL.into_iter().find(is_named).ok_or("which email?")?;
+                    Command::RecordNewsWithheld { order, news, tagged: Default::default() }
+                }
+                None => Command::RecordEmailWithheld { order },
+            }
+        }
         "reconciled" => Command::RecordReconciled { lineage: first.parse()? },
         "lost_address" => Command::RecordLostAddress {
             order: OrderId(story.names.id(&first)?),

@@ -3,6 +3,7 @@
 //! | line | command |
 //! |---|---|
 //! | `ann: gate s1 "North" [c1 c2]`, `ann: revoke_gate s1 g1` | a new or revoked gate |
+//! | `ann: replace_gate s1 g1` | a new link for it |
 //! | `nobody: scan t1 o1 at=g1 [issue=N] [id=N]` | a scan at a gate; an account has `show=s1` or nothing instead of `at` |
 //! | `nobody: undo t1 at=g1 [id=N]` | its undo |
 //! | `nobody: upload at=g1 "t1 o1 7 11:58:00" …` | offline scans, each with ticket, order, id and time |
@@ -31,10 +32,18 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
             let named = std::iter::from_fn(|| arguments.next_pos()).map(|name| story.names.id(name).map(CategoryId));
             match Some(named.collect::<Fallible<Vec<_>>>()?).filter(|categories| !categories.is_empty()) {
                 None => Command::CreateGate { show, name, secret },
-                categories => Command::CreateTaggedGate { show, name, secret, tagged: GateFields { categories } },
+                categories => {
+                    Command::CreateTaggedGate { show, name, secret, tagged: GateFields { categories, successor: None } }
+                }
             }
         }
         "revoke_gate" => Command::RevokeGate { show: ShowId(id(arguments)?), gate: GateId(id(arguments)?) },
+        "replace_gate" => Command::ReplaceGate {
+            show: ShowId(id(arguments)?),
+            gate: GateId(id(arguments)?),
+            secret: GateSecret([8; 16]),
+            tagged: Default::default(),
+        },
         "scan" => {
             let (ticket, order) = (TicketId(id(arguments)?), OrderId(id(arguments)?));
             let code = Code { ticket, order, issue: number(arguments, "issue")?.unwrap_or(0) as u32 };

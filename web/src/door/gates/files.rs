@@ -20,10 +20,11 @@ macro_rules! files {
     };
 }
 
-const FILES: [(&str, &str); 11] = files![
+const FILES: [(&str, &str); 12] = files![
     "door.css",
     "verify.js",
     "gate.js",
+    "gate-closed.js",
     "gate-codes.js",
     "gate-result.js",
     "gate-store.js",
@@ -48,7 +49,8 @@ pub fn path(name: &str) -> String {
 
 /// Returns the URLes of the modules that the gate's page needs, so that it can save them for offline use.
 pub fn gate_modules() -> Vec<String> {
-    FILES.iter().filter(|(name, _)| name.ends_with(".js") && *name != "verify.js").map(|(name, _)| path(name)).collect()
+    let is_needed = |name: &&str| name.ends_with(".js") && !["verify.js", "gate-closed.js"].contains(name);
+    FILES.iter().map(|(name, _)| *name).filter(is_needed).map(path).collect()
 }
 
 /// Returns the messages of these scripts in the current language.

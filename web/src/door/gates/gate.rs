@@ -42,6 +42,7 @@ struct GatePage {
 #[template(path = "gate_closed.html")]
 struct ClosedPage {
     chrome: Chrome,
+    path: String,
 }
 
 /// A request for a gate's page.
@@ -89,7 +90,10 @@ impl Staff {
     ) -> Result<Response, PageError> {
         let mut shown = match self.page().await {
             Err(error) if error.code() == "gate_revoked" => {
-                return page(StatusCode::FORBIDDEN, &ClosedPage { chrome: Chrome::new(&self.visit, "") });
+                return page(
+                    StatusCode::FORBIDDEN,
+                    &ClosedPage { chrome: Chrome::new(&self.visit, ""), path: self.path.clone() },
+                );
             }
             read => read?,
         };

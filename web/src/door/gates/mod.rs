@@ -16,6 +16,7 @@ pub fn routes() -> PageRoutes {
         .form("/gates/{show}/{token}", "/undo", Load::Exempt, gate::undo)
         .page("/sell/shows/{id}/gates", Load::Exempt, overview::show)
         .form("/sell/shows/{id}/gates", "/add", Load::Exempt, overview::add)
+        .form("/sell/shows/{id}/gates", "/replace", Load::Exempt, overview::replace)
         .form("/sell/shows/{id}/gates", "/revoke", Load::Exempt, overview::revoke)
         .page("/sell/shows/{id}/guests", Load::Exempt, guest_list::show)
         .form("/sell/shows/{id}/guests", "/scan", Load::Exempt, guest_list::admit)

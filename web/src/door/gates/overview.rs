@@ -23,8 +23,9 @@ use crate::ui::visit::{Visit, go};
 struct Gate {
     id: String,
     name: String,
-    /// `None` once it is revoked.
+    /// `None` once it is revoked or replaced.
     url: Option<String>,
+    replaced_by: Option<String>,
     admitted: Count,
     /// Empty if it admits all categories but add-ons.
     #[serde(default)]
@@ -108,6 +109,13 @@ pub async fn add(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
     let ticked: Vec<_> = form.fields().iter().filter(|(name, _)| name == "category").map(|(_, id)| id).collect();
     let body = json!({ "name": form.get("name"), "categoryIds": Some(ticked).filter(|ids| !ids.is_empty()) });
     let sent = visit.api.post(path, body).once(&key).send().await;
+    finish(&visit, &id, &form, sent).await
+}
+
+/// `POST /sell/shows/{id}/gates/replace`
+pub async fn replace(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let path = format!("/api/shows/{}/gates/{}/replace", encoded(&id), encoded(form.get("gate")));
+    let sent = visit.api.post(path, json!({})).send().await;
     finish(&visit, &id, &form, sent).await
 }
 

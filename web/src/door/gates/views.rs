@@ -15,7 +15,7 @@ use crate::ui::views::{Seat, SeatExt, named_days_label};
 use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
-pub fn reasons() -> [(&'static str, &'static str, &'static str); 17] {
+pub fn reasons() -> [(&'static str, &'static str, &'static str); 18] {
     [
         ("admitted", t!("already-in"), t!("door-a-ticket-counts-once")),
         ("refunded", t!("refunded"), t!("door-money-ticket-went-back")),
@@ -29,6 +29,7 @@ pub fn reasons() -> [(&'static str, &'static str, &'static str); 17] {
         ("other_gate", t!("door-for-another-gate"), t!("door-gate-does-not-admit")),
         ("other_day", t!("door-for-another-day"), t!("door-not-used-up-if")),
         ("undone", t!("door-this-scan-was-undone"), t!("door-scan-the-ticket-again")),
+        ("gate_replaced", t!("door-link-was-replaced"), t!("door-not-used-up")),
         ("malformed", t!("door-not-a-ticket"), t!("door-no-ticket-ours-make")),
         ("forged", t!("door-not-a-valid-ticket"), t!("door-code-changed-or-made")),
         ("unknown_key", t!("door-cannot-be-checked"), t!("door-key-unknown-ask-guest")),

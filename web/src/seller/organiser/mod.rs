@@ -3,6 +3,7 @@
 pub mod bank_account;
 mod links;
 mod profile;
+mod removal;
 mod staff;
 
 use axum::extract::Request;
@@ -26,7 +27,8 @@ pub fn routes() -> PageRoutes {
         .form("/sell/bank-account", "/allow", Load::Exempt, bank_account::allow)
         .page("/sell/staff", Load::Exempt, staff::show)
         .form("/sell/staff", "/invite", Load::Exempt, staff::invite)
-        .form("/sell/staff", "/remove", Load::Exempt, staff::remove)
+        .page("/sell/staff/{id}", Load::Exempt, removal::show)
+        .form("/sell/staff/{id}", "/remove", Load::Exempt, removal::remove)
         .form("/sell", "/work-for", Load::Exempt, staff::work_for)
         .form("/sell", "/leave", Load::Exempt, staff::leave)
         .page("/organiser/join", Load::Exempt, links::invitation)

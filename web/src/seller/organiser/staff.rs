@@ -2,25 +2,30 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_api::model::gates::ComingGate;
 use holdfast_api::model::organisers::{StaffStatusName, StaffView};
 use holdfast_ledger::entities::Permission;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
+use super::removal::coming_gates;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::visit::{Visit, go};
+use crate::ui::when::MomentExt;
 
-const PATH: &str = "/api/organisers/me/staff";
+pub(super) const PATH: &str = "/api/organisers/me/staff";
 
 #[derive(Template)]
 #[template(path = "sell_staff.html")]
 struct StaffPage {
     chrome: Chrome,
     staff: Vec<StaffView>,
+    /// After a removal, the gates that have got new links.
+    gates: Vec<ComingGate>,
     /// The visitor may change the staff, and not only see it.
     is_founder: bool,
     form_state: FormState,
@@ -36,11 +41,16 @@ impl StaffPage {
         Ok(StaffPage {
             chrome: Chrome::new(visit, back_office::SETTINGS),
             staff,
+            gates: Vec::new(),
             is_founder,
             form_state,
             key: fresh_key(),
             notice,
         })
+    }
+
+    fn removal_of(&self, member: &StaffView) -> String {
+        self.chrome.visit.named(&format!("/sell/staff/{}", member.id))
     }
 
     fn alerts(&self) -> Vec<&str> {
@@ -50,15 +60,18 @@ impl StaffPage {
 
 /// `GET /sell/staff`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let notice = match uri.query() {
+    let done = uri.query().and_then(|query| query.split('&').next());
+    let notice = match done {
         Some("done=invited") => "The invitation is on its way. It lasts a week.",
-        Some("done=removed") => {
-            "They no longer have access. Revoke the gates whose links they know, and remove the webhooks that they have added."
+        Some("done=removed") => "They no longer have access. Remove the webhooks that they have added.",
+        Some("done=replaced") => {
+            "They no longer have access. Send your door staff the new links, and remove the webhooks that they have added."
         }
         Some("done=role") => "They have the new role from now on.",
         _ => "",
     };
-    ok(&StaffPage::read(&visit, FormState::default(), notice).await?)
+    let gates = if done == Some("done=replaced") { coming_gates(&visit).await? } else { Vec::new() };
+    ok(&StaffPage { gates, ..StaffPage::read(&visit, FormState::default(), notice).await? })
 }
 
 /// `POST /sell/staff/invite`
@@ -76,18 +89,11 @@ pub async fn invite(visit: Visit, form: Form) -> Result<Response, PageError> {
 }
 
 /// Treats a place on a staff that has ended already as ended now.
-fn ended<T>(result: Result<T, PageError>) -> Result<(), PageError> {
+pub(super) fn ended<T>(result: Result<T, PageError>) -> Result<(), PageError> {
     match result {
         Err(error) if error.code() != "invitation_not_found" => Err(error),
         _ => Ok(()),
     }
-}
-
-/// `POST /sell/staff/remove`
-pub async fn remove(visit: Visit, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
-    ended(visit.api.delete(format!("{PATH}/{}", encoded(form.get("id")))).send().await)?;
-    Ok(go(&visit.named("/sell/staff?done=removed")))
 }
 
 /// `POST /sell/work-for`

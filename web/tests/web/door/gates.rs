@@ -29,7 +29,9 @@ async fn staff_type_a_code_undo_it_and_let_in_a_guest_by_name() {
     staff.submit(&page, &scan, &[("code", "Row 4")]).await.is(200).has("Not a ticket").has_not(GREEN);
 
     staff.get(&format!("{page}?q=an")).await.is(400).has("Type at least 3 characters");
-    let found = staff.get(&format!("{page}?q=Anna+Schmidt")).await.is(200).has("anna.schmidt.");
+    staff.get(&format!("{page}?q=Anna+Schmidt")).await.is(200).has("try the whole email address");
+    let found = staff.get(&format!("{page}?q={}", ticket["orderId"].as_str().unwrap())).await.is(200);
+    let found = found.has("a•••@").has_not("anna.schmidt");
     let [id, order] = ["ticketId", "orderId"].map(|name| found.after(&format!("name=\"{name}\" value=\"")));
     staff.answer(found, &scan, &[("ticketId", &id), ("orderId", &order), ("issue", "0")]).await.is(200).has(GREEN);
 }

@@ -1,6 +1,7 @@
 //! The pages of an organiser's profile and staff, and the seller's name at the checkout.
 
 use holdfast_testkit::client::Client;
+use holdfast_testkit::gates::Gate;
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::people::Person;
 use holdfast_testkit::shows::{self, Show};
@@ -91,9 +92,34 @@ async fn staff_join_by_a_link_and_get_the_pages_of_their_role() {
     member.submit(new, new, &details).await.is(303);
     organiser.get("/sell").await.is(200).has("By a manager");
 
-    organiser.submit("/sell/staff", "/sell/staff/remove", &[("id", &id)]).await.is(303);
+    organiser.submit(&format!("/sell/staff/{id}"), &format!("/sell/staff/{id}/remove"), &[]).await.is(303);
     member.get(&manage).await.is(403);
     member.get("/sell").await.is(200).has_not("By a manager").has_not("You work for");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_removal_replaces_the_links_of_coming_gates_unless_that_is_unticked() {
+    for is_ticked in [true, false] {
+        let ((mut ann, organiser), (mut bob, _)) = (person().await, person().await);
+        let (mut show, manage) = draft(&ann).await;
+        show.publish().await;
+        let page = ann.employ(&mut bob, "manager").await.replace("/api/organisers/me", "/sell");
+        let listed = Gate::of(&bob.client, &show.id, "Main door").await;
+        organiser.get("/sell/staff").await.is(200).has(&page);
+        let asked = organiser.get(&page).await.is(200).has("Main door").has("name=\"replace\" value=\"on\" checked");
+        let added_since = Gate::of(&bob.client, &show.id, "Back door").await;
+
+        let tick = [("replace", if is_ticked { "on" } else { "" })];
+        let next = organiser.answer(asked, &format!("{page}/remove"), &tick).await.is(303).location;
+        for gate in [&listed, &added_since] {
+            gate.get("door-list").await.is(if is_ticked { 403 } else { 200 });
+        }
+        if is_ticked {
+            organiser.get(&next).await.is(200).has("Gates with new links").has("Back door");
+            organiser.get(&format!("{manage}/gates")).await.is(200).has("Replaced · ").has("End the uploads");
+            Browser::new().get(&listed.page()).await.is(403).has("gate-closed.js");
+        }
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -170,7 +170,7 @@ async fn every_page_and_pdf_is_in_the_pseudo_language() {
         .map(|rest| format!("{order}/{rest}"));
     tour.walk(&guest, &files.each_ref().map(String::as_str)).await;
     let code = held[0]["code"].as_str().unwrap();
-    tour.walk(&member, &[&format!("/verify?token={code}"), &format!("{gate}?q=example.org"), "/auth/signout"]).await;
+    tour.walk(&member, &[&format!("/verify?token={code}"), &format!("{gate}?q=a@example.org"), "/auth/signout"]).await;
     tour.form(member.submit(&gate, &format!("{gate}/scan"), &[("code", code)]).await);
 
     let (send, resell) = (format!("/my/tickets/{first}/send"), format!("/my/tickets/{second}/resell"));

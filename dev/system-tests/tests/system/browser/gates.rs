@@ -98,8 +98,8 @@ async fn four_staff_get_a_link_each_and_check_tickets_without_an_account() {
     let staff = shop.visitor(SCREENS[0]).await;
     let mut taps = Taps::from_page(&staff, link(1)).await;
     staff.wait_for(READY).await;
-    taps.fill("Name, email or order number", "schmidt").await;
-    taps.press("Find", FAN).await;
+    taps.fill("Name, email or order number", FAN).await;
+    taps.press("Find", "a•••@s•••.example").await;
     assert_accessible(&staff).await;
     taps.press("Let in", "Come in").await;
     taps.assert_at_most(3);

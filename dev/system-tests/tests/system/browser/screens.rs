@@ -238,7 +238,7 @@ async fn take_pictures_of_the_door() {
         let upload = ApiRequest::post(format!("/api/shows/{show}/scans/offline"), json!({ "scans": [scan] }));
         shop.ask(upload.by(&shop.seller), 200).await;
         for (name, path) in [
-            ("gate", format!("{}?q=schmidt", gates[1])),
+            ("gate", format!("{}?q=anna.schmidt@shop.example", gates[1])),
             ("gates", format!("/sell/shows/{show}/gates")),
             ("guest-list", format!("/sell/shows/{show}/guests")),
         ] {

@@ -80,6 +80,11 @@ pub const CLUSTER: Topic = Topic {
         step("RecordEmailWithheld", 2, |w| {
             Some((NOTIFICATIONS, RecordEmailWithheld { order: w.order(|it| it.status == OrderStatus::Complete)?.0 }))
         }),
+        step("RecordNewsWithheld", 1, |w| {
+            let (order, _) = w.order(|it| matches!(it.status, OrderStatus::Complete | OrderStatus::Refunded))?;
+            let news = w.any(holdfast_ledger::entities::OrderNews::ALL);
+            Some((NOTIFICATIONS, RecordNewsWithheld { order, news, tagged: none() }))
+        }),
         step("RequestTestEmail RecordTestEmail", 1, |w| match query::test_email(&w.state).unwrap() {
             Some(test) if test.result.is_none() => {
                 Some((NOTIFICATIONS, RecordTestEmail { request: test.id, result: TestEmailResult::Accepted }))

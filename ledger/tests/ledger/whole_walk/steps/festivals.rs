@@ -72,7 +72,7 @@ pub const FESTIVALS: Topic = Topic {
             let (show, row) = festival(w)?;
             only_if(w.count(Table::Gates, |it: &Gate| it.tagged.categories.is_some()) < 2)?;
             let (category, _) = w.category(&row, |it| it.is_add_on() || it.taken() > 0)?;
-            let tagged = GateFields { categories: Some(vec![category]) };
+            let tagged = GateFields { categories: Some(vec![category]), successor: None };
             let gate = CreateTaggedGate { show, name: "Tent".into(), secret: GateSecret([6; 16]), tagged };
             Some((w.staff(row.organiser?)?, gate))
         }),

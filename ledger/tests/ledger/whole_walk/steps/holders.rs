@@ -70,9 +70,13 @@ pub const DOORS: Topic = Topic {
                 CreateGate { show: row.show?, name: "North".into(), secret: GateSecret([5; 16]) },
             ))
         }),
+        step("ReplaceGate", 1, |w| {
+            let (key, Gate { door, .. }) = w.pick(Table::Gates, is_in_use)?;
+            let (gate, secret) = (GateId(key.last()), GateSecret([8; 16]));
+            Some((w.staff(door.seller)?, ReplaceGate { show: door.show, gate, secret, tagged: none() }))
+        }),
         step("RevokeGate", 1, |w| {
-            let (key, Gate { door, .. }) =
-                w.pick(Table::Gates, |it: &Gate| it.revoked_ms.is_none() && it.admitted > 0)?;
+            let (key, Gate { door, .. }) = w.pick(Table::Gates, |it: &Gate| is_in_use(it) && it.admitted > 0)?;
             Some((w.staff(door.seller)?, RevokeGate { show: door.show, gate: GateId(key.last()) }))
         }),
         step("AdmitIssue AdmitTicket", 5, |w| {
@@ -108,9 +112,13 @@ fn open_transfer(w: &World) -> Option<(TransferId, Transfer)> {
     Some((TransferId(key.last()), row))
 }
 
+fn is_in_use(gate: &Gate) -> bool {
+    gate.revoked_ms.is_none() || gate.tagged.successor.is_some()
+}
+
 /// Returns who scans a ticket, where, and its present or its previous code.
 fn scan(w: &World, (ticket, row): (TicketId, Ticket)) -> Option<(Actor, Scanner, Code)> {
-    let gate = w.pick(Table::Gates, |it: &Gate| Some(it.door.show) == row.show && it.revoked_ms.is_none());
+    let gate = w.pick(Table::Gates, |it: &Gate| Some(it.door.show) == row.show && is_in_use(it));
     let own = Scanner::Account { show: row.show, gate: none() };
     let scanner = gate.filter(|_| w.one_in(2)).map_or(own, |(key, _)| Scanner::Gate(GateId(key.last())));
     let issue = row.custody.issue.saturating_sub(w.one_in(5).into());
