@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::{Price, types};
+use holdfast_ledger::entities::OrderNews;
 use holdfast_ledger::id::{OrderId, PaymentId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
@@ -16,6 +17,30 @@ use super::refunds::{RefundRequestView, RefundView, TicketRefund};
 use super::seat::SeatView;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 use crate::wire::{choices, statuses};
+
+/// An email to the buyer of an order. A `change` is a move of the show, or a correction or an exchange of tickets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum EmailKind {
+    Tickets,
+    Cancellation,
+    Change,
+    Message,
+    Reminder,
+    Refund,
+}
+
+impl From<OrderNews> for EmailKind {
+    fn from(news: OrderNews) -> EmailKind {
+        match news {
+            OrderNews::Cancellation => EmailKind::Cancellation,
+            OrderNews::Change => EmailKind::Change,
+            OrderNews::Message => EmailKind::Message,
+            OrderNews::Reminder => EmailKind::Reminder,
+            OrderNews::Refund => EmailKind::Refund,
+        }
+    }
+}
 
 /// A ticket as its buyer saw it.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -149,6 +174,10 @@ pub struct OrderView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub awaits_capture: bool,
+    /// For the show's staff: the emails that the buyer has not got because of the daily limit of sellers without approval.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub withheld_emails: Vec<EmailKind>,
     /// Present and true while the order is live, if the ledger has placed it for a party on a waiting list.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]

@@ -19,7 +19,7 @@ const READ_ONLY: &[(&str, &str)] = &[
         "BuyerEmail",
         "awaitsCapture bankTransfer chargedBack createdAt currency exchanged expiresAt expiresInSeconds extensionsLeft externalId \
          fromWaitingList hold id imported issuedBy language mayBeCharged mayRefund method name paymentId reason \
-         refundRequest refunded refunds serverTime status ticket tickets total userId version",
+         refundRequest refunded refunds serverTime status ticket tickets total userId version withheldEmails",
     ),
     (
         "CategoryChange",

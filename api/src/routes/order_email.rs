@@ -6,6 +6,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Actor, Command, Service};
+use holdfast_ledger::entities::OrderNews;
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
@@ -24,6 +25,7 @@ use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, precondition};
+use crate::model::orders::EmailKind;
 use crate::model::whole_order::OrderEmail;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
@@ -38,6 +40,7 @@ pub fn routes() -> ApiRoutes {
         .takes_if_match()
         .errors(&["not_a_guest order_cancelled order_expired payment_in_progress too_many_requests"])
         .route(routes!(withhold), Need::SignIn, Load::Exempt)
+        .route(routes!(withhold_news), Need::SignIn, Load::Exempt)
 }
 
 impl OrderEmail {
@@ -113,6 +116,35 @@ async fn correct(
 async fn withhold(State(app): State<App>, caller: ServiceCaller, PathText(id): PathText) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let command = Command::RecordEmailWithheld { order: path_id(&id, "id")? };
+    let done = app.propose(Actor::Service(caller.0), None, command).await??;
+    Ok(json(StatusCode::OK, &serde_json::Map::new(), done.decided_at))
+}
+
+/// An email that is not sent.
+#[derive(Deserialize, ToSchema)]
+struct WithheldNews {
+    /// Any but `tickets`.
+    kind: EmailKind,
+}
+
+/// `POST /api/services/orders/:id/withhold-news`: records that a later email about an order is not sent. Requires
+/// cluster version 12.
+#[utoipa::path(
+    post, path = "/api/services/orders/{id}/withhold-news", tag = "services", security(("service" = [])),
+    request_body = WithheldNews, responses((status = 200, description = "Recorded"))
+)]
+async fn withhold_news(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    PathText(id): PathText,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Notifications)?;
+    let WithheldNews { kind } = body.parse()?;
+    let news = OrderNews::ALL.into_iter().find(|news| kind == EmailKind::from(*news));
+    let news =
+        news.ok_or_else(|| ApiError::bad_field("kind", "invalid", "Must be an email that follows the tickets"))?;
+    let command = Command::RecordNewsWithheld { order: path_id(&id, "id")?, news, tagged: Default::default() };
     let done = app.propose(Actor::Service(caller.0), None, command).await??;
     Ok(json(StatusCode::OK, &serde_json::Map::new(), done.decided_at))
 }

@@ -54,6 +54,8 @@ struct ContactView {
     verified: bool,
     banned: bool,
     erased: bool,
+    /// Whether an operator has approved the account as a seller, so that no daily limit applies to its buyers' emails.
+    approved: bool,
     /// The URL that opens a guest's orders. Present for a guest who has given an address.
     #[serde(skip_serializing_if = "Option::is_none")]
     guest_link: Option<String>,
@@ -80,10 +82,12 @@ pub async fn contact(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let id: UserId = path_id(&id, "id")?;
-    let read =
-        |state: &Ledger| Ok((query::user(state, id)?, query::personal(state, id)?, query::summary_choice(state, id)?));
+    let read = |state: &Ledger| {
+        let (summary, organiser) = (query::summary_choice(state, id)?, query::organiser(state, id)?);
+        Ok((query::user(state, id)?, query::personal(state, id)?, summary, organiser))
+    };
     let seen = app.read(freshness, read).await?;
-    let (user, personal, summary) = seen.value;
+    let (user, personal, summary, organiser) = seen.value;
     let user = user.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index))?;
     let email = personal.map(|personal| personal.email);
     let contact = email.as_deref().filter(|email| user.guest.is_some() && !email.is_empty());
@@ -95,6 +99,7 @@ pub async fn contact(
         verified: user.verified,
         banned: user.banned,
         erased: user.erased,
+        approved: organiser.approved,
         language: user.tagged.language.map(Into::into),
         guest_link,
         sales_summary_since,

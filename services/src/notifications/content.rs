@@ -3,7 +3,7 @@
 //! An email has the same content in its plain and in its HTML part. Its name is derived from its event, so a redelivery
 //! produces the same email.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::order_number::order_number;
 use holdfast_intake::display::ShowNotes;
@@ -26,6 +26,21 @@ pub(super) struct Template {
     /// Part of the email's identity and a label of the metrics, so it never changes.
     pub(super) name: &'static str,
     pub(super) limit: Limit,
+    /// Its kind, if it tells a buyer of a sold order.
+    pub(super) to_buyer: Option<ToBuyer>,
+}
+
+/// An email that a seller owes to a buyer. It is not limited if the seller is approved, and otherwise the order records
+/// that it was withheld.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum ToBuyer {
+    Tickets,
+    Cancellation,
+    Change,
+    Message,
+    Reminder,
+    Refund,
 }
 
 /// Whether emails count towards the daily limit of an unconfirmed address, and in which group.
@@ -39,17 +54,21 @@ pub(super) enum Limit {
 impl Template {
     /// For emails about money, and for those whose routes limit the requests.
     pub(super) const fn unlimited(name: &'static str) -> Template {
-        Template { name, limit: Limit::Never }
+        Template { name, limit: Limit::Never, to_buyer: None }
     }
 
     /// For emails that a stranger can cause at no cost.
     pub(super) const fn limited(name: &'static str, group: &'static str) -> Template {
-        Template { name, limit: Limit::Always(group) }
+        Template { name, limit: Limit::Always(group), to_buyer: None }
     }
 
     /// For emails that cost nothing only if their order is free.
     pub(super) const fn limited_if_free(name: &'static str, group: &'static str) -> Template {
-        Template { name, limit: Limit::IfFree(group) }
+        Template { name, limit: Limit::IfFree(group), to_buyer: None }
+    }
+
+    pub(super) const fn telling_buyer(self, kind: ToBuyer) -> Template {
+        Template { to_buyer: Some(kind), ..self }
     }
 }
 
@@ -126,6 +145,8 @@ pub(super) struct Purchase {
     pub(super) total: String,
     /// No card pays: the total is 0, or the box office has issued the order.
     pub(super) is_free: bool,
+    /// The sellers of the tickets, as far as they are known.
+    pub(super) sellers: BTreeSet<UserId>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -189,8 +210,10 @@ pub(super) struct EmailContent {
     pub(super) is_in_summary: bool,
     /// The seller whose share of the daily limit it uses. `None`: its group has one limit.
     pub(super) counted_for: Option<UserId>,
-    /// The order that it confirms. If the daily limit stops the email, the order's page says so.
-    pub(super) confirms: Option<OrderId>,
+    /// The sellers of the tickets that it is about.
+    pub(super) sellers: BTreeSet<UserId>,
+    /// The order that it is about.
+    pub(super) order: Option<OrderId>,
 }
 
 /// The event that an email is about, and the URL of the pages.
@@ -232,7 +255,8 @@ impl EmailContent {
             is_free: false,
             is_in_summary: false,
             counted_for: None,
-            confirms: None,
+            sellers: BTreeSet::new(),
+            order: None,
         }
     }
 
@@ -259,6 +283,8 @@ impl EmailContent {
             self.heading = heading.into();
         }
         (self.is_free, self.groups) = (purchase.is_free, purchase.groups);
+        self.sellers = purchase.sellers;
+        self.order = self.order.or(purchase.order);
         match purchase.order {
             Some(order) => self
                 .line(t!("total"), purchase.total)

@@ -3,6 +3,7 @@
 //! Anybody can sign up with a stranger's address, and trigger emails with text of their choice at no cost. Emails about
 //! money are never limited. The others are counted per address, across accounts, as entries in the [`SentLog`].
 //! The tickets of free orders are counted for each seller, so that one seller's shows do not use up another's.
+//! Emails that an approved seller owes to a buyer are not counted.
 
 use super::content::{EmailContent, Limit};
 use super::sent_log::{SendState, Sending, SentLog};
@@ -24,15 +25,20 @@ pub(super) enum Allowance {
 }
 
 impl DailyLimit {
+    /// Returns whether an email counts, if its address is not confirmed and its seller is not approved.
+    pub(super) fn counts(self, content: &EmailContent) -> bool {
+        self.0 > 0 && group(content).is_some()
+    }
+
     pub(super) fn reserve(
         self,
         sent: &SentLog,
         content: &EmailContent,
         address: &str,
-        is_confirmed: bool,
+        is_exempt: bool,
         now_s: u64,
     ) -> Allowance {
-        let Some(group) = group(content).filter(|_| !is_confirmed && self.0 > 0) else { return Allowance::Unlimited };
+        let Some(group) = group(content).filter(|_| !is_exempt && self.0 > 0) else { return Allowance::Unlimited };
         let (mailbox, day) = (mailbox(address), now_s / DAY_S);
         let take = |group: &str, slots: u32| {
             (0..slots).find_map(|slot| match sent.begin(&format!("limit.{group}.{day}.{slot}.{mailbox}")) {

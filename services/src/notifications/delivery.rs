@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use super::brand::BrandCache;
-use super::content::{EmailContent, Limit, Template};
+use super::content::{EmailContent, Limit, Template, ToBuyer};
 use super::daily_limit::{Allowance, DailyLimit};
 use super::failure_log::FailureLog;
 use super::lookup::{found, trouble};
@@ -37,6 +37,8 @@ struct ContactView {
     verified: bool,
     banned: bool,
     erased: bool,
+    #[serde(default)]
+    approved: bool,
     /// The time since which the user's sales go into a daily summary.
     sales_summary_since: Option<Time>,
 }
@@ -83,10 +85,27 @@ impl Delivery {
         content.locale.scope(self.post(sending, &content, address, false)).await
     }
 
-    /// Records that an order's confirmation is not sent. A cluster below version 7 cannot, and rejects the request.
-    async fn report_withheld(&self, order: OrderId) -> Result<(), HandlerError> {
-        let (path, body) = (format!("/api/services/orders/{order}/withhold-email"), serde_json::Map::new());
-        match self.api.post::<IgnoredAny>(&path, &body).await {
+    /// Returns whether only sellers whom an operator has approved owe this email to a buyer.
+    async fn is_of_approved_sellers(&self, content: &EmailContent) -> Result<bool, HandlerError> {
+        if content.template.to_buyer.is_none() || content.sellers.is_empty() {
+            return Ok(false);
+        }
+        for seller in &content.sellers {
+            let contact = self.api.get::<ContactView>(&format!("/api/services/users/{seller}/contact")).await;
+            if !found(contact)?.is_some_and(|contact| contact.approved) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Records that an email about an order is not sent. A cluster whose version is too low rejects the request.
+    async fn report_withheld(&self, order: OrderId, kind: ToBuyer) -> Result<(), HandlerError> {
+        let (route, body) = match kind {
+            ToBuyer::Tickets => ("withhold-email", serde_json::json!({})),
+            _ => ("withhold-news", serde_json::json!({ "kind": kind })),
+        };
+        match self.api.post::<IgnoredAny>(&format!("/api/services/orders/{order}/{route}"), &body).await {
             Ok(_) | Err(RequestError::Refused { status: 404 | 409, .. }) => Ok(()),
             Err(error) => Err(trouble(error)),
         }
@@ -134,12 +153,13 @@ impl Delivery {
             count(content, "no_reader");
             return Ok(());
         }
-        let slots = match self.limit.reserve(&self.sent, content, address, is_confirmed, self.api.now_s()) {
+        let is_exempt = is_confirmed || !self.limit.counts(content) || self.is_of_approved_sellers(content).await?;
+        let slots = match self.limit.reserve(&self.sent, content, address, is_exempt, self.api.now_s()) {
             Allowance::Unlimited => Vec::new(),
             Allowance::Slots(slots) => slots,
             Allowance::UsedUp => {
-                if let Some(order) = content.confirms {
-                    self.report_withheld(order).await?;
+                if let Some((order, kind)) = content.order.zip(content.template.to_buyer) {
+                    self.report_withheld(order, kind).await?;
                 }
                 count(content, "limited");
                 return Ok(());

@@ -160,7 +160,7 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
         (Some(event), 1) => event,
         (Some(event), shows) => t!("email-event-and-count-more", event, count = shows - 1),
     };
-    Purchase { order: None, event, groups, total: String::new(), is_free: false }
+    Purchase { order: None, event, groups, total: String::new(), is_free: false, sellers: Default::default() }
 }
 
 /// Returns the current descriptions of tickets, without prices; `None` if the ledger has none of them.
@@ -171,7 +171,8 @@ pub(super) async fn unpriced(api: &Signed, ids: &[TicketId]) -> Result<Option<Pu
     }
     let is_free = views.iter().all(|(_, view)| view.price.minor(view.currency) == Some(0));
     let purchase = listed(views.iter().map(|(id, view)| (*id, &view.details, String::new())));
-    Ok((!views.is_empty()).then_some(Purchase { is_free, ..purchase }))
+    let sellers = views.iter().map(|(_, view)| view.user_id).collect();
+    Ok((!views.is_empty()).then_some(Purchase { is_free, sellers, ..purchase }))
 }
 
 impl Order {
@@ -215,7 +216,11 @@ impl Order {
     fn priced(&self, tickets: &[&Ticket], total: Price) -> Purchase {
         let lines = tickets.iter().map(|ticket| (ticket.id, &ticket.details, price(ticket.price, self.currency)));
         let (is_free, total) = (self.is_issued || total.minor(self.currency) == Some(0), price(total, self.currency));
-        Purchase { order: Some(self.id), total, is_free, ..listed(lines) }
+        // A refund of money may name no tickets.
+        let of_sellers =
+            self.tickets.iter().filter(|it| tickets.is_empty() || tickets.iter().any(|own| own.id == it.id));
+        let sellers = of_sellers.filter_map(|ticket| ticket.seller).collect();
+        Purchase { order: Some(self.id), total, is_free, sellers, ..listed(lines) }
     }
 
     /// Returns the part of the order that each seller has sold.

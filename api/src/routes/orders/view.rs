@@ -64,6 +64,7 @@ impl<'a> OrderView<'a> {
             refunded: (order.refunded_minor > 0).then(|| Price::new(order.refunded_minor, order.currency)),
             charged_back: false,
             awaits_capture: false,
+            withheld_emails: Vec::new(),
             from_waiting_list: false,
             imported: order.is_imported(),
             exchanged: exchanged(order),

@@ -60,7 +60,8 @@ pub struct NotificationsArgs {
     /// URL of the pages, with which links in emails begin; default: the first --api
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     public_url: Option<String>,
-    /// Emails of one kind that an unconfirmed address gets in a day; 0: no limit. Emails about money are never limited
+    /// Emails of one kind that an unconfirmed address gets in a day; 0: no limit. Emails about card payments, and those
+    /// of approved sellers to their buyers, are never limited
     #[arg(long, env = "HOLDFAST_UNCONFIRMED_PER_DAY", default_value_t = UNCONFIRMED_PER_DAY, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u32).range(..=1_000))]
     unconfirmed_per_day: u32,

@@ -1,5 +1,5 @@
 //! Emails about money that the box office repays. No card gets it, and staff can name any address at no cost, so these
-//! emails are limited.
+//! emails are limited unless the seller is approved.
 
 use holdfast_events::wire::refunds::{IssueMethod, Refund, RefundChannel, RefundReason, RefundState};
 use holdfast_ledger::id::RefundId;
@@ -8,9 +8,9 @@ use serde::de::IgnoredAny;
 
 use super::prelude::*;
 
-const REPAYMENT_DUE: Template = Template::limited("repayment-due", "repayments");
-const INVOICE_CANCELLED: Template = Template::limited("invoice-cancelled", "repayments");
-const REPAID: Template = Template::limited("repaid", "repayments");
+const REPAYMENT_DUE: Template = Template::limited("repayment-due", "repayments").telling_buyer(ToBuyer::Refund);
+const INVOICE_CANCELLED: Template = Template::limited("invoice-cancelled", "repayments").telling_buyer(ToBuyer::Refund);
+const REPAID: Template = Template::limited("repaid", "repayments").telling_buyer(ToBuyer::Refund);
 pub(super) const TEMPLATES: &[Template] = &[REPAYMENT_DUE, INVOICE_CANCELLED, REPAID];
 
 #[derive(Default, Deserialize)]

@@ -7,7 +7,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::notices::{CANCELLED, MESSAGE, MOVED, REMINDER};
 use super::prelude::*;
 
-const CORRECTED: Template = Template::limited_if_free("corrected", "free-changes");
+const CORRECTED: Template = Template::limited_if_free("corrected", "free-changes").telling_buyer(ToBuyer::Change);
 pub(super) const TEMPLATES: &[Template] = &[CORRECTED, CANCELLED, MOVED, MESSAGE, REMINDER];
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {

@@ -12,7 +12,8 @@ use crate::notifications::shows::ShowFacts;
 /// The most dates whose calendar entries one email cancels.
 const CANCELLED_MAX: usize = 3;
 
-const EXCHANGED: Template = Template::limited_if_free("tickets-exchanged", "free-exchanges");
+const EXCHANGED: Template =
+    Template::limited_if_free("tickets-exchanged", "free-exchanges").telling_buyer(ToBuyer::Change);
 pub(super) const TEMPLATES: &[Template] = &[EXCHANGED];
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
@@ -30,7 +31,8 @@ async fn send_tickets(mailer: &Mailer, about: About<'_>, order: Order) -> Result
         EmailContent::new(EXCHANGED, about, t!("email-your-new-tickets-event", event = tickets.event), t!(BUYER))
             .says(t!("email-box-office-exchanged-tickets"));
     let content = order.exchanged.iter().map(no_longer_valid).fold(content, EmailContent::says);
-    let content = EmailContent { cancelled_entries: left_dates(mailer, about, &order).await?, ..content }
+    let cancelled_entries = left_dates(mailer, about, &order).await?;
+    let content = EmailContent { cancelled_entries, order: Some(order.id), ..content }
         .says(t!("email-tickets-order-now-nothing"))
         .lists(Purchase { is_free: order.purchase().is_free, ..tickets })
         .line(t!("order-number-order-number"), order_number(&order.id.to_string()))

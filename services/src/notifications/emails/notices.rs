@@ -27,10 +27,13 @@ use crate::notifications::passes::CalendarKey;
 use crate::notifications::shows::ShowFacts;
 
 // Each kind has its own daily allowance, so that messages cannot use up that of a move or of the cancellation.
-pub(super) const CANCELLED: Template = Template::limited_if_free("show-cancelled", "free-cancellations");
-pub(super) const MOVED: Template = Template::limited_if_free("show-moved", "free-moves");
-pub(super) const MESSAGE: Template = Template::limited_if_free("show-message", "free-messages");
-pub(super) const REMINDER: Template = Template::limited_if_free("show-reminder", "free-show-reminders");
+pub(super) const CANCELLED: Template =
+    Template::limited_if_free("show-cancelled", "free-cancellations").telling_buyer(ToBuyer::Cancellation);
+pub(super) const MOVED: Template = Template::limited_if_free("show-moved", "free-moves").telling_buyer(ToBuyer::Change);
+pub(super) const MESSAGE: Template =
+    Template::limited_if_free("show-message", "free-messages").telling_buyer(ToBuyer::Message);
+pub(super) const REMINDER: Template =
+    Template::limited_if_free("show-reminder", "free-show-reminders").telling_buyer(ToBuyer::Reminder);
 
 const HOLDER: &str = "email-tickets-event";
 /// The minimum interval between two notices from one instance.
@@ -75,7 +78,14 @@ impl Announcement {
     fn listed(&self, id: ShowId) -> Purchase {
         let details = self.details(id);
         let groups = vec![Group::of(&details)];
-        Purchase { order: None, event: details.event_and_day(), groups, total: String::new(), is_free: false }
+        Purchase {
+            order: None,
+            event: details.event_and_day(),
+            groups,
+            total: String::new(),
+            is_free: false,
+            sellers: Default::default(),
+        }
     }
 }
 
@@ -141,6 +151,12 @@ impl Notices {
                 return Ok(());
             };
             content = for_order;
+        }
+        content.order = notice.order_id;
+        content.sellers.extend(facts.organiser_id);
+        if content.sellers.is_empty() && notice.free {
+            // An open show has no organiser, and each of its tickets has a seller.
+            content.sellers = mailer.tickets(&notice.ticket_ids).await?.map(|it| it.sellers).unwrap_or_default();
         }
         content.shows.insert(notice.show_id, facts);
         if held.is_empty() {

@@ -6,7 +6,7 @@ use holdfast_events::wire::types::CancelReason;
 use super::prelude::*;
 use crate::notifications::shows::ShowFacts;
 
-const CONFIRMED: Template = Template::limited_if_free("confirmed", "free-tickets");
+const CONFIRMED: Template = Template::limited_if_free("confirmed", "free-tickets").telling_buyer(ToBuyer::Tickets);
 const SALE: Template = Template::limited_if_free("sale", "free-sales");
 const EXPIRED: Template = Template::limited("expired", "reminders");
 const UNAVAILABLE: Template = Template::limited("unavailable", "reminders");
@@ -100,13 +100,7 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
     let picture = show.as_ref().and_then(|(_, show)| show.picture.as_ref());
     let picture_url = picture.map(|paths| format!("{}{}", about.site, paths.small));
     let counted_for = order.sales().into_keys().next();
-    let content = EmailContent {
-        picture_url,
-        counted_for,
-        confirms: Some(order.id),
-        shows: show.into_iter().collect(),
-        ..content
-    };
+    let content = EmailContent { picture_url, counted_for, shows: show.into_iter().collect(), ..content };
     mailer.send(order.buyer, &content).await
 }
 

@@ -6,7 +6,9 @@ pub(super) use holdfast_language::t;
 pub(super) use holdfast_ledger::event::EventType;
 pub(super) use holdfast_ledger::id::{OrderId, TicketId, UserId};
 
-pub(super) use crate::notifications::content::{About, BUYER, EmailContent, Purchase, SELLER, Template, Unsubscribe};
+pub(super) use crate::notifications::content::{
+    About, BUYER, EmailContent, Purchase, SELLER, Template, ToBuyer, Unsubscribe,
+};
 pub(super) use crate::notifications::format::{duration, money};
 pub(super) use crate::notifications::lookup::found;
 pub(super) use crate::notifications::mailer::{Kind, Mailer, debounce};

@@ -13,12 +13,13 @@ use serde::Deserialize;
 
 use super::prelude::*;
 
-const REFUNDED: Template = Template::limited_if_free("refunded", "free-refunds");
+const REFUNDED: Template = Template::limited_if_free("refunded", "free-refunds").telling_buyer(ToBuyer::Refund);
 const PARTLY_REFUNDED: Template = Template::unlimited("partly-refunded");
 const REFUND_FAILED: Template = Template::unlimited("refund-failed");
 const CHARGED_BACK: Template = Template::unlimited("charged-back");
 const REFUND_ASKED: Template = Template::limited_if_free("refund-asked", "refunds");
-const REFUND_REFUSED: Template = Template::limited_if_free("refund-refused", "free-refusals");
+const REFUND_REFUSED: Template =
+    Template::limited_if_free("refund-refused", "free-refusals").telling_buyer(ToBuyer::Refund);
 const SALE_REFUNDED: Template = Template::limited_if_free("sale-refunded", "free-sales");
 pub(super) const TEMPLATES: &[Template] =
     &[REFUNDED, PARTLY_REFUNDED, REFUND_FAILED, CHARGED_BACK, REFUND_ASKED, REFUND_REFUSED, SALE_REFUNDED];

@@ -1,5 +1,8 @@
 //! Tickets that are sent again, and the daily limit of emails with tickets.
 
+use holdfast_ledger::entities::{JobKind, Recipient};
+
+use super::notices::{announce, notice, payer};
 use super::transfers::{holds, only, sent};
 use super::*;
 
@@ -43,6 +46,28 @@ async fn one_sellers_free_tickets_do_not_use_up_the_allowance_of_another() {
     assert_eq!(totals, [5, 10, 15, 20, 20]);
     let report = format!("POST /api/services/orders/{}/withhold-email", order());
     assert_eq!(routes.asked().iter().filter(|call| **call == report).count(), 10, "the other buyers are told");
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_seller_without_approval_has_a_limit_and_the_order_records_it() {
+    for (approved, emailed) in [(true, 7), (false, 5)] {
+        let routes = routes_of_guest();
+        let contact = json!({ "banned": false, "erased": false, "approved": approved });
+        routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
+        routes.change(format!("GET /api/services/orders/{}", order()), json!({ "method": "external" }));
+        let (emails, mut running) = started(&routes).await;
+        for date in 0..7 {
+            announce(&routes, 30 + date, 8, "");
+            running.publish(&Event { version: date.into(), ..confirmed() }).await;
+            running.publish(&notice(30 + date, JobKind::Cancellation, Recipient { is_paid: false, ..payer() })).await;
+            running.has_handled_all().await;
+        }
+        for (template, route) in [("confirmed.", "withhold-email"), ("show-cancelled.", "withhold-news")] {
+            let report = format!("POST /api/services/orders/{}/{route}", order());
+            let reported = routes.asked().iter().filter(|call| **call == report).count();
+            assert_eq!((emails.texts(template).len(), reported), (emailed, 7 - emailed), "{template} {approved}");
+        }
+    }
 }
 
 #[tokio::test(start_paused = true)]

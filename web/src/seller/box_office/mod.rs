@@ -47,3 +47,17 @@ pub fn routes() -> PageRoutes {
         .form("/sell/shows/{id}/orders/{order}", "/release", Load::Exempt, bank_transfers::release)
         .form("/sell/shows/{id}/orders/{order}", "/received", Load::Exempt, bank_transfers::record_money)
 }
+
+/// Lists the emails that the daily limit has kept from an order's buyer.
+fn withheld_emails(order: &crate::ui::views::Order) -> String {
+    use holdfast_api::model::orders::EmailKind;
+    let name = |kind: &EmailKind| match kind {
+        EmailKind::Tickets => "the tickets",
+        EmailKind::Cancellation => "the cancellation",
+        EmailKind::Change => "a change",
+        EmailKind::Message => "a message",
+        EmailKind::Reminder => "the reminder",
+        EmailKind::Refund => "news of a refund",
+    };
+    order.withheld_emails.iter().map(name).collect::<Vec<_>>().join(", ")
+}
