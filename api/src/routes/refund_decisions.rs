@@ -66,8 +66,11 @@ impl OpenRequest {
         state: &Ledger,
         caller: &Caller,
         seller: UserId,
-        (id, order, request): (OrderId, Order, RefundRequest),
+        (id, order, mut request): (OrderId, Order, RefundRequest),
     ) -> Result<OpenRequest, StoreError> {
+        if !caller.sees_buyers() {
+            request.reason.clear();
+        }
         let is_open = |ticket: TicketId| {
             request.tickets.iter().any(|it| (it.ticket, it.seller, it.answer) == (ticket, seller, TicketAnswer::Open))
         };

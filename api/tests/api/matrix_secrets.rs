@@ -10,14 +10,15 @@ use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 const BUYER: &str = "secret-buyer@example.com";
-/// The other texts about people: names in orders, on a ticket and on an invoice, answers, and addresses.
-const PEOPLE: [&str; 8] = [
+/// The other texts about people: names in orders, on a ticket and on an invoice, answers, reasons and addresses.
+const PEOPLE: [&str; 9] = [
     "Okafor",
     "Lindqvist",
     "Marchetti",
     "Hill School",
     "9 Private Lane",
     "Peanuts",
+    "In hospital",
     "secret-counter@example.com",
     "secret-friend@example.com",
 ];
@@ -70,7 +71,7 @@ async fn business(world: &World) -> Business {
         let payment = json!({"orderId": order, "token": "tok_visa", "email": BUYER});
         let payment = guest.post("/api/payments", payment).await.is(201).id();
         guest.until(&format!("/api/payments/{payment}"), |seen| seen.body["status"] == "captured").await;
-        guest.post(&format!("/api/orders/{order}/refund-request"), json!({})).await.is(201);
+        guest.post(&format!("/api/orders/{order}/refund-request"), json!({"reason": "In hospital"})).await.is(201);
         ids.extend([order, payment]);
     }
     let discount = json!({"name": "Friends", "percent": 20, "codes": [DISCOUNT_CODE]});

@@ -39,7 +39,7 @@ impl Caller {
         Ok(query::answers_of(state, ticket.holder(order), id)?.name_of(line))
     }
 
-    /// Returns whether the caller gets the names, addresses and answers of an order's buyer, as a member of staff.
+    /// Returns whether the caller gets the names, addresses, answers and reasons of an order's buyer, as staff.
     pub fn sees_buyers(&self) -> bool {
         self.sees_secrets
     }
