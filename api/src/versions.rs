@@ -205,3 +205,8 @@ pub fn has_sorted_bodies(version: Version) -> bool {
 pub fn has_day_tickets(version: Version) -> bool {
     Feature::DayTickets.enabled(version)
 }
+
+/// Without them, every link in a guest's emails opens all orders of its address, and proves it.
+pub fn has_order_links(version: Version) -> bool {
+    Feature::OrderLinks.enabled(version)
+}

@@ -279,6 +279,8 @@ pub const GUEST_TTL_MS: u64 = 24 * 60 * 60 * 1_000;
 pub const GUEST_ORDERS_MAX: u32 = 50;
 /// The further addresses whose orders a guest's sessions can open. Older orders open by their emailed links.
 pub const COMPANIONS_MAX: usize = 16;
+/// The orders that one emailed link opens, and the guests whose orders links have opened for one visitor.
+pub const LINKED_ORDERS_MAX: usize = 50;
 /// How long a called rank can be exchanged for a pass while the room is not full, in milliseconds.
 pub const ROOM_TURN_MS: u64 = 10 * 60 * 1_000;
 /// The lifetime of a pass, in milliseconds.

@@ -177,7 +177,7 @@ refusal_codes! {
     VerifiedAccountRequired => "verified_account_required", "This needs an account with a verified email address";
     NotAGuest => "not_a_guest", "The user has an account";
     EmailRequired => "email_required", "A guest must send `email` with the payment";
-    EmailNotProven => "email_not_proven", "The guest's session was not started from the emailed link";
+    EmailNotProven => "email_not_proven", "The guest's session was not started from a fresh link of \"Find my tickets\"";
     GuestHasOrder { .. } => "guest_has_order", "A guest has one live order at a time; see `orderId`";
     ShowsNotReady => "shows_not_ready", "Existing tickets are still being assigned to their shows";
     Transfer(TransferRefusal::NotFound) => "transfer_not_found",

@@ -319,6 +319,8 @@ features! {
     ReplacedGates = 12,
     /// An order records every kind of email that the daily limit has withheld.
     WithheldNews = 12,
+    /// The link in an email about an order opens only that order. Sessions that older links have begun end.
+    OrderLinks = 12,
 }
 
 impl Feature {

@@ -38,8 +38,10 @@ pub enum Purpose {
     Ticket,
     /// In a persistent cookie. Proves that a user has signed in with this browser before.
     Browser,
-    /// In an emailed link that opens a guest's orders.
+    /// In an emailed link that opens the orders of a guest's address.
     Guest,
+    /// In an emailed link that opens the orders which it names.
+    Orders,
     /// In the link with which anybody can accept a transfer of tickets.
     Transfer,
     /// A place in a waiting room.
@@ -62,6 +64,7 @@ impl Purpose {
             Purpose::Ticket => format!("{issuer}/ticket"),
             Purpose::Browser => format!("{issuer}/browser"),
             Purpose::Guest => format!("{issuer}/guest"),
+            Purpose::Orders => format!("{issuer}/orders"),
             Purpose::Transfer => format!("{issuer}/transfer"),
             Purpose::Room => format!("{issuer}/room"),
             Purpose::Unsubscribe => format!("{issuer}/unsubscribe"),
@@ -182,10 +185,17 @@ impl Tokens {
         jsonwebtoken::decode_header(token).ok()?.kid
     }
 
-    /// Returns the claims of a token for `purpose`, if it is valid under `public_key` and has not expired at `now_s`.
-    pub fn read<T: DeserializeOwned>(&self, purpose: Purpose, token: &str, public_key: &[u8], now_s: u64) -> Option<T> {
+    /// Returns the claims of a token for `purpose` and when it was signed, if it is valid under `public_key` and has not
+    /// expired at `now_s`.
+    pub fn read<T: DeserializeOwned>(
+        &self,
+        purpose: Purpose,
+        token: &str,
+        public_key: &[u8],
+        now_s: u64,
+    ) -> Option<(T, u64)> {
         let signed: Signed<T> = self.decode(purpose, token, public_key)?;
-        signed.exp.is_none_or(|expires_s| !is_expired(expires_s, now_s)).then_some(signed.claims)
+        signed.exp.is_none_or(|expires_s| !is_expired(expires_s, now_s)).then_some((signed.claims, signed.iat))
     }
 
     /// Checks a session token's signature, issuer and audience under the key `key_id`, and caches a valid one.
@@ -273,11 +283,12 @@ mod tests {
             Purpose::Ticket,
             Purpose::Browser,
             Purpose::Guest,
+            Purpose::Orders,
         ];
         for signed_for in purposes {
             let token = ours.sign(signed_for, &claims, 1_000, Some(2_000));
             for read_for in purposes {
-                let read: Option<Value> = ours.read(read_for, &token, public_key, 1_500);
+                let read: Option<(Value, u64)> = ours.read(read_for, &token, public_key, 1_500);
                 assert_eq!(read.is_some(), signed_for == read_for, "{signed_for:?} read as {read_for:?}");
             }
             assert_eq!(ours.verify(&token, "k1", public_key).is_some(), signed_for == Purpose::Session);

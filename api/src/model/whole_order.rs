@@ -21,6 +21,10 @@ pub struct OrderEmail {
     pub email: String,
     /// `true`: it is not sent, because the address is unverified and has had its emails about free tickets today.
     pub withheld: bool,
+    /// `true`: the caller has the order only by its emailed link, and cannot change the address.
+    #[serde(default, rename = "byLink", skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub by_link: bool,
 }
 
 /// An order with all its parts, as they were at one log index.

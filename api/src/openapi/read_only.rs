@@ -14,7 +14,7 @@ const TICKET: &str = "categoryId createdAt currency dayTimes days detailsVersion
 const READ_ONLY: &[(&str, &str)] = &[
     ("ApiKeyChange", "createdAt id name organiserId scopes token"),
     ("BankAccountChange", "permitted"),
-    ("BrandingChange", "accent logo sellers stripePublishableKey version"),
+    ("BrandingChange", "accent logo publicUrl sellers stripePublishableKey version"),
     (
         "BuyerEmail",
         "awaitsCapture bankTransfer chargedBack createdAt currency exchanged expiresAt expiresInSeconds extensionsLeft externalId \
@@ -41,7 +41,7 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("NewRoomCeiling", "source"),
     ("NextPrice", TICKET),
     ("NextPrice", "delivery eventName row saleEndsAt seat section sellsAfterStart startsAt timeZone title venue"),
-    ("OrderEmailChange", "withheld"),
+    ("OrderEmailChange", "byLink withheld"),
     ("OrganiserChange", "shows"),
     ("PayoutPolicyChange", "comparing restoredTo"),
     ("ProfileChange", "contactConfirmed id logo"),

@@ -65,6 +65,9 @@ struct BrandingView {
     /// The key for Stripe's card form. Absent if the shop has none, and in the response to a change.
     #[serde(rename = "stripePublishableKey", skip_serializing_if = "Option::is_none")]
     stripe_publishable_key: Option<String>,
+    /// The address at which buyers reach the shop, with which links begin. Absent in the response to a change.
+    #[serde(rename = "publicUrl", skip_serializing_if = "Option::is_none")]
+    public_url: Option<String>,
 }
 
 /// The shop's colour, corrected to a contrast of at least 4.5:1.
@@ -97,6 +100,7 @@ fn view((Branding { version, name, colour, logo, tagged }, sellers): (Branding, 
         sellers: Some(sellers).filter(|sellers| *sellers == SellersName::Approved),
         legal_notice_url: tagged.legal_notice_url,
         stripe_publishable_key: None,
+        public_url: None,
     }
 }
 
@@ -108,7 +112,8 @@ fn view((Branding { version, name, colour, logo, tagged }, sellers): (Branding, 
 async fn show(State(app): State<App>, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
     let seen = app.read(freshness, read).await?;
     let stripe_publishable_key = app.shop().card_form.as_ref().map(|form| form.key().into());
-    Ok(json(StatusCode::OK, &BrandingView { stripe_publishable_key, ..view(seen.value) }, seen.index))
+    let public_url = Some(app.shop().public_url.to_string());
+    Ok(json(StatusCode::OK, &BrandingView { stripe_publishable_key, public_url, ..view(seen.value) }, seen.index))
 }
 
 #[derive(Deserialize, IntoParams)]

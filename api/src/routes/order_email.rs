@@ -38,7 +38,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(show), Need::Read, Load::Exempt)
         .route(routes!(correct), Need::SignIn, Load::Exempt)
         .takes_if_match()
-        .errors(&["not_a_guest order_cancelled order_expired payment_in_progress too_many_requests"])
+        .errors(&["email_not_proven not_a_guest order_cancelled order_expired payment_in_progress too_many_requests"])
         .route(routes!(withhold), Need::SignIn, Load::Exempt)
         .route(routes!(withhold_news), Need::SignIn, Load::Exempt)
 }
@@ -46,7 +46,8 @@ pub fn routes() -> ApiRoutes {
 impl OrderEmail {
     pub(super) fn read(state: &Ledger, caller: &Caller, id: OrderId) -> Result<OrderEmail, StoreError> {
         let email = query::personal(state, caller.signed_in.user)?.map(|personal| personal.email).unwrap_or_default();
-        Ok(OrderEmail { email, withheld: query::is_email_withheld(state, id)? })
+        let by_link = caller.is_by_link();
+        Ok(OrderEmail { email, withheld: query::is_email_withheld(state, id)?, by_link })
     }
 }
 
@@ -81,7 +82,7 @@ struct OrderEmailChange<'a> {
 }
 
 impl Members for OrderEmailChange<'_> {
-    const READ_ONLY: &'static [&'static str] = &["withheld"];
+    const READ_ONLY: &'static [&'static str] = &["byLink", "withheld"];
 }
 
 /// `PUT /api/orders/:id/email`: corrects the address of one of a guest's orders. Its tickets are sent there with new

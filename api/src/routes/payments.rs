@@ -180,7 +180,7 @@ pub fn routes() -> ApiRoutes {
         .takes_if_match()
         .errors(&["attempts_used_up email_required order_not_found payment_declined sale_suspended seller_banned"])
         .errors(&["answers_required payment_abandoned show_cancelled ticket_changed too_many_requests", ENDED_ORDERS])
-        .errors(&["awaits_bank_transfer payments_off"])
+        .errors(&["awaits_bank_transfer email_not_proven payments_off"])
         .original()
         .route(routes!(abandon), Need::Buy, Load::Exempt)
         .takes_if_match()
@@ -248,7 +248,12 @@ pub async fn pay(
     if let Some(command) = address.take_if(goes_alone) {
         match app.propose(caller.actor(), None, command).await? {
             Ok(Done { reply: Reply::Holder { user }, .. }) => (caller, free) = (caller.as_holder(user), None),
-            Err(rejected) if matches!(rejected.refusal, Refusal::Invalid { .. } | Refusal::TooMany { .. }) => {
+            Err(rejected)
+                if matches!(
+                    rejected.refusal,
+                    Refusal::Invalid { .. } | Refusal::TooMany { .. } | Refusal::EmailNotProven
+                ) =>
+            {
                 return Err(rejected.into());
             }
             // A concurrent request has changed the order, and the payment's own result says how.

@@ -109,7 +109,7 @@ impl Parts {
             payment_request: PaymentRequestView::read(state, id, order)?,
             show,
             details,
-            pending_order: pending_order(state, order)?,
+            pending_order: pending_order(state, order)?.filter(|_| !caller.is_by_link()),
             payment: match order.payments.last() {
                 Some(&last) => query::payment(state, last)?.map(|payment| (last, payment)),
                 None => None,

@@ -17,6 +17,7 @@ use crate::app::{App, Ledger};
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Identity;
 use crate::extract::{Fresh, Limited, PathText, QueryOf};
+use crate::routes::users::Subject;
 use crate::routes::{receipts, shows, signed_ticket, tickets};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -72,10 +73,13 @@ pub async fn confirmation(
     let (mut all, path) = (Responses(b"{".into()), format!("/api/services/orders/{id}"));
     all.add(format!("{path}/receipts"), receipts::receipts_to_send(state(), caller, text(id.0), fresh()).await).await;
     all.add(path, directory::order(state(), caller, text(id.0), fresh()).await).await;
+    let subject = Subject::Named(vec![id.0]);
     for user in users {
-        let contact = directory::contact(state(), caller, text(user.0), fresh()).await;
-        all.add(format!("/api/services/users/{user}/contact"), contact).await;
-        if user != order.user {
+        let contact = || directory::contact_for(&app, user, &subject, Consistency::Stale);
+        all.add(format!("/api/services/users/{user}/contact"), contact().await).await;
+        if user == order.user {
+            all.add(format!("/api/services/users/{user}/contact?about={id}"), contact().await).await;
+        } else {
             let terms = super::payouts::terms_of_seller(state(), caller, text(user.0)).await;
             all.add(format!("/api/services/users/{user}/terms"), terms).await;
         }

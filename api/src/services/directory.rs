@@ -5,7 +5,9 @@ use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::{OrderId, RequestId, TicketId, UserId, WebhookId};
+use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -17,7 +19,7 @@ use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery, precondition};
 use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
-use crate::routes::users::{guest_link, mailed_link};
+use crate::routes::users::{Reach, Subject, guest_link, mailed_link};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw, path_id};
 use crate::wire::headers::{json, no_content};
@@ -56,9 +58,13 @@ struct ContactView {
     erased: bool,
     /// Whether an operator has approved the account as a seller, so that no daily limit applies to its buyers' emails.
     approved: bool,
-    /// The URL that opens a guest's orders. Present for a guest who has given an address.
+    /// The URL that opens the orders which the email is about. Present for a guest who has given an address.
     #[serde(skip_serializing_if = "Option::is_none")]
     guest_link: Option<String>,
+    /// `true`: for an hour, that link proves the address and opens all its orders.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    guest_link_proves: bool,
     /// The language that the user has used last.
     #[serde(skip_serializing_if = "Option::is_none")]
     language: Option<String>,
@@ -68,30 +74,58 @@ struct ContactView {
     sales_summary_since: Option<Rfc3339>,
 }
 
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct ContactQuery {
+    /// The subject of the email: up to 100 ids of orders and tickets, separated by commas, or `all` for the email that
+    /// sends all tickets again. Without it, a guest's link opens their order if they have only one, and else nothing.
+    about: Option<String>,
+}
+
 /// `GET /api/services/users/:id/contact`: returns an account's email address, with the state that decides which emails
 /// it gets.
 #[utoipa::path(
-    get, path = "/api/services/users/{id}/contact", tag = "services", security(("service" = [])), params(ReadQuery),
-    responses((status = 200, description = "The contact details", body = ContactView))
+    get, path = "/api/services/users/{id}/contact", tag = "services", security(("service" = [])),
+    params(ContactQuery, ReadQuery), responses((status = 200, description = "The contact details", body = ContactView))
 )]
 pub async fn contact(
     State(app): State<App>,
     caller: ServiceCaller,
     PathText(id): PathText,
+    QueryOf(asked): QueryOf<ContactQuery>,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
-    let id: UserId = path_id(&id, "id")?;
+    let subject = match asked.about.as_deref() {
+        None => Subject::Unknown,
+        Some("all") => Subject::All,
+        Some(ids) => {
+            let ids = ids.split_terminator(',').take(ORDER_TICKETS_MAX);
+            Subject::Named(ids.map(|id| path_id(id, "about")).collect::<Result<_, _>>()?)
+        }
+    };
+    contact_for(&app, path_id(&id, "id")?, &subject, freshness).await
+}
+
+/// Responds with a user's contact details, for an email about `subject`.
+pub(super) async fn contact_for(
+    app: &App,
+    id: UserId,
+    subject: &Subject,
+    freshness: Consistency,
+) -> Result<Response, ApiError> {
     let read = |state: &Ledger| {
-        let (summary, organiser) = (query::summary_choice(state, id)?, query::organiser(state, id)?);
-        Ok((query::user(state, id)?, query::personal(state, id)?, summary, organiser))
+        let user = query::user(state, id)?;
+        let reach = user.as_ref().and_then(|user| user.guest).map(|_| Reach::of(state, id, subject)).transpose()?;
+        Ok((user, reach, query::personal(state, id)?, query::summary_choice(state, id)?, query::organiser(state, id)?))
     };
     let seen = app.read(freshness, read).await?;
-    let (user, personal, summary, organiser) = seen.value;
+    let (user, reach, personal, summary, organiser) = seen.value;
     let user = user.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index))?;
     let email = personal.map(|personal| personal.email);
-    let contact = email.as_deref().filter(|email| user.guest.is_some() && !email.is_empty());
-    let guest_link = contact.map(|email| guest_link(&app, id, email));
+    let guest_link_proves = reach.as_ref().is_some_and(|reach| reach.proves);
+    let contact = email.as_deref().filter(|email| !email.is_empty()).zip(reach);
+    let guest_link = contact.map(|(email, reach)| guest_link(app, id, email, reach));
     let sales_summary_since = summary.map(|choice| rfc3339(choice.since_ms));
     let view = ContactView {
         id,
@@ -102,6 +136,7 @@ pub async fn contact(
         approved: organiser.approved,
         language: user.tagged.language.map(Into::into),
         guest_link,
+        guest_link_proves,
         sales_summary_since,
     };
     Ok(json(StatusCode::OK, &view, seen.index))

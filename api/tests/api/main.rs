@@ -26,6 +26,7 @@ mod limits;
 mod line;
 mod live;
 mod matrix;
+mod matrix_credentials;
 mod matrix_requests;
 mod matrix_secrets;
 mod member_problems;

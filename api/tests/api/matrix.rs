@@ -2,7 +2,7 @@
 //!
 //! The table `matrix.txt` contains the expected statuses. A route without a line fails the test. All requests are
 //! valid, so a status shows only whether the caller is allowed. Further rules follow from the document's description of
-//! a route, so a wrong table fails even if it was just regenerated.
+//! a route, so a wrong table fails even if it was just regenerated. `matrix_credentials.rs` adds links, codes and cookies.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -152,10 +152,11 @@ impl Cast {
 
 pub struct Person {
     pub id: String,
-    email: String,
+    pub email: String,
 }
 
 /// The entities that a request is about. All belong to one owner.
+#[derive(Default)]
 pub struct Things {
     ticket: Option<String>,
     order: Option<String>,
@@ -173,8 +174,7 @@ impl Things {
     pub async fn for_route(route: &Route, owner: &mut Client, cast: &Cast) -> Things {
         let path = route.path.as_str();
         let is_about = |part: &str| path.contains(part);
-        let mut things =
-            Things { ticket: None, order: None, payment: None, free_ticket: None, show: None, victim: None };
+        let mut things = Things::default();
         if is_about("/shows/{id}") {
             let mut show = Show::draft(owner, json!({})).await;
             let standing = show.category(json!({"name": "Standing", "price": 20, "capacity": 5})).await;

@@ -137,7 +137,8 @@ async fn a_guest_accepts_an_emailed_link_and_comes_back_by_their_own() {
     rejected(&without, 400, "email_required", Some("email"));
     guest.post("/api/transfers/accept", json!({"token": sent["link"], "email": email})).await.is(200);
     service.get(&invitation).await.is(404);
-    let link = service.get(&format!("/api/services/users/{id}/contact")).await.is(200).body["guestLink"].clone();
+    let contact = format!("/api/services/users/{id}/contact?about={}", bought.ticket(0));
+    let link = service.get(&contact).await.is(200).body["guestLink"].clone();
     let mut phone = nobody();
     phone
         .post("/api/users/guest/link", json!({"token": link.as_str().unwrap().split_once("token=").unwrap().1}))

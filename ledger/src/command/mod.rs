@@ -1337,6 +1337,15 @@ pub enum Command {
         news: crate::entities::OrderNews,
         tagged: NoFields,
     },
+    /// Opens orders of an address for the holder of an emailed link, which the proposer has checked. Replies `SignedIn`,
+    /// with the caller's session if they are a guest. Actor: anybody.
+    OpenOrders {
+        /// The address to which the link was sent.
+        email: String,
+        orders: Vec<OrderId>,
+        agent: String,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

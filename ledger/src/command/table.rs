@@ -171,6 +171,7 @@ impl Command {
             BeginGuest { .. } => since(Feature::Shows).begins(),
             SetGuestEmail { .. } => since(Feature::Shows).changes(Target::Caller),
             ResumeGuest { .. } => since(Feature::Shows),
+            OpenOrders { .. } => since(Feature::OrderLinks),
             ClaimGuest { .. } => since(Feature::Shows).changes(Target::Caller),
             SetShowPolicy(_) => since(Feature::Shows).audited_as(Action::SetShowPolicy, Subject::Cluster),
             SetBranding(BrandingChange::WithLanguages { .. }) => {

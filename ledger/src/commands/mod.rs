@@ -311,6 +311,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::BeginGuest { agent } => accounts::begin_guest::run(entry, agent),
         Command::SetGuestEmail { email } => accounts::set_guest_email::run(entry, caller, email),
         Command::ResumeGuest { user, email, agent } => accounts::resume_guest::run(entry, *user, email, agent),
+        Command::OpenOrders { email, orders, agent, .. } => {
+            accounts::open_orders::run(entry, caller, (email, orders), agent)
+        }
         Command::ClaimGuest { password_hash } => accounts::claim_guest::run(entry, caller, password_hash.as_deref()),
         Command::RequestTickets { user } => accounts::request_tickets::run(entry, *user),
         Command::EraseGuest { user } => accounts::erase_user::guest(entry, caller, *user),

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::policy::Policy;
 use crate::id::{OrderId, SessionId, UserId};
 use crate::storage::tagged::tagged_fields;
-use crate::version::Feature;
+use crate::version::{Feature, Version};
 
 /// The rights of a user beyond buying, as a set of flags.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,6 +82,10 @@ tagged_fields! {
         4 => email_changed: (), since Feature::NamedOrganisers.since();
         /// That of the user's last change.
         5 => language: super::language::Language, since Feature::Languages.since();
+        /// The guests whose orders emailed links have opened for this guest's sessions, the latest last.
+        6 => linked: Vec<UserId>, since Feature::OrderLinks.since();
+        /// Present once a guest's address was proved by a link that is not sent with an order.
+        7 => proved_by_request: (), since Feature::OrderLinks.since();
     }
 }
 
@@ -140,6 +144,15 @@ impl User {
         self.guest.is_some_and(|guest| guest.proven == Some(session) || earlier.any(|it| *it == session))
     }
 
+    /// Returns whether a session has ended because the link in an email about an order may have begun it.
+    pub fn has_outdated_proof(&self, session: SessionId, version: Version) -> bool {
+        Feature::OrderLinks.enabled(version) && self.tagged.proved_by_request.is_none() && self.has_proved(session)
+    }
+
+    pub fn linked(&self) -> &[UserId] {
+        self.tagged.linked.as_deref().unwrap_or_default()
+    }
+
     pub fn companions(&self) -> &[UserId] {
         self.tagged.companions.as_deref().unwrap_or_default()
     }
@@ -185,6 +198,16 @@ pub struct Session {
     /// A short description of the program that signed in, by which the user recognises the session. It has at most
     /// [`AGENT_BYTES_MAX`](crate::limits::AGENT_BYTES_MAX).
     pub agent: String,
+    #[serde(skip)]
+    pub tagged: SessionFields,
+}
+
+tagged_fields! {
+    /// The tagged fields of a session.
+    pub struct SessionFields {
+        /// Present in the copy of a visitor's session: the only orders that it opens, the latest last.
+        1 => orders: Vec<OrderId>, since Feature::OrderLinks.since();
+    }
 }
 
 /// The purpose of an emailed link.

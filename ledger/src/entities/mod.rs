@@ -65,7 +65,8 @@ mod transfer;
 
 pub use crate::listing::{Listing, TicketChange, TicketDetails};
 pub use accounts::{
-    Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User, UserFields,
+    Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SessionFields, SignedIn, UnpaidHolds, User,
+    UserFields,
 };
 pub use admission::{Admission, Postponement};
 pub use answers::{Answer, Answers, TICKED};

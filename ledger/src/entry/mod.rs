@@ -307,7 +307,7 @@ impl<'a, S: Write> Entry<'a, S> {
         if user.banned {
             return Err(Refusal::Banned.into());
         }
-        if user.erased || user.epoch != epoch {
+        if user.erased || user.epoch != epoch || user.has_outdated_proof(session, self.state.meta.version) {
             return Err(Refusal::NotSignedIn.into());
         }
         let row: Option<Session> = self.state.row(Table::Sessions, &keys::pair(id.0, session.0))?;

@@ -1,7 +1,7 @@
 //! Queries about the guests of an address. Before version 7 of the cluster they find none.
 
 use super::pages::{Cursor, Page};
-use crate::entities::{SignedIn, Transfer, TransferStatus, User};
+use crate::entities::{Order, SignedIn, Transfer, TransferStatus, User};
 use crate::id::{ID_BYTES, Id, OrderId, PaymentId, TicketId, UserId};
 use crate::limits::GUESTS_PER_ADDRESS_MAX;
 use crate::state::State;
@@ -38,11 +38,7 @@ pub fn holders<S: Read>(state: &State<S>, signed_in: SignedIn) -> Result<Vec<Use
 /// Returns the users to whom an order, payment, ticket or transfer belongs, wholly or in part.
 pub fn owners<S: Read>(state: &State<S>, id: Id) -> Result<Vec<UserId>, StoreError> {
     if let Some(order) = super::orders::order(state, OrderId(id))? {
-        let mut owners = vec![order.user];
-        for line in order.kept_lines() {
-            owners.extend(super::tickets::ticket(state, line.ticket)?.and_then(|ticket| ticket.custody.holder));
-        }
-        return Ok(owners);
+        return owners_of_order(state, &order);
     }
     if let Some(ticket) = super::tickets::ticket(state, TicketId(id))? {
         let order = ticket.bought_by().map_or(Ok(None), |order| super::orders::order(state, order))?;
@@ -55,8 +51,17 @@ pub fn owners<S: Read>(state: &State<S>, id: Id) -> Result<Vec<UserId>, StoreErr
     })
 }
 
+/// Returns an order's buyer, and the users who have accepted its tickets.
+pub(crate) fn owners_of_order<S: Read>(state: &State<S>, order: &Order) -> Result<Vec<UserId>, StoreError> {
+    let mut owners = vec![order.user];
+    for line in order.kept_lines() {
+        owners.extend(super::tickets::ticket(state, line.ticket)?.and_then(|ticket| ticket.custody.holder));
+    }
+    Ok(owners)
+}
+
 /// Merges the lists of several users, whose keys are user and order, into one page with the newest order first.
-pub fn of_holders<T>(
+pub(super) fn of_holders<T>(
     holders: &[UserId],
     (after, limit): (Option<&Cursor>, usize),
     order_of: impl Fn(&T) -> OrderId,

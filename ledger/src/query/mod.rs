@@ -28,6 +28,7 @@ mod emails;
 mod group_seats;
 mod guests;
 mod imported;
+mod links;
 mod lost_charges;
 mod operators;
 mod orders;
@@ -86,10 +87,14 @@ pub(crate) use edits::{CachedEntities, merged};
 pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
 pub use group_seats::group_seats;
-pub use guests::{guests_with_purchases, holders, of_holders, owners, successor};
+pub(crate) use guests::owners_of_order;
+pub use guests::{guests_with_purchases, holders, owners, successor};
 pub use imported::{
     FileTicket, ImportedBuyer, KnownTicket, TicketUse, barcode_of, count_of_file, files_of_show, imported_buyer,
     imported_ticket, ticket_of_file, tickets_of_file,
+};
+pub use links::{
+    has_asked_for_tickets, linked_session, namesakes_orders_before, of_session, orders_before, orders_named,
 };
 pub use lost_charges::{
     WATCHED_CHARGES_MAX, last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled, watched_lost_charges,

@@ -121,7 +121,6 @@ of_one_form!(
     PlaceId,
     Request,
     ServiceKey,
-    Session,
     TicketId,
     UserId,
 );
@@ -208,6 +207,7 @@ as_shipped!(Deployment, Event, Meta, RefundRequest, Webhook);
 with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
 with_tagged_fields!(ApiKey, Branding, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 with_tagged_fields!(Customer, DiscountCode, Gate, IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
+with_tagged_fields!(Session: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 with_tagged_fields!(Ticket);

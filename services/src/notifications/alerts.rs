@@ -94,15 +94,15 @@ impl Notifications {
             false => ("Your shop has a problem", "This problem has lasted for five minutes:"),
             true => ("A problem of your shop has ended", "This problem has ended:"),
         };
+        let Ok(brand) = BrandCache::default().get(&self.api).await else { return false };
         // No event causes this email, so a random number makes its name unique.
-        let (site, origin) = (&self.settings.public_url, Origin { lineage: 0, seq: 0, index: 0 });
+        let (site, origin) = (&self.site.of(&brand), Origin { lineage: 0, seq: 0, index: 0 });
         let about =
             About { entity: Id::default(), version: rand::random(), time_ms: self.api.now_s() * 1_000, origin, site };
         let content = EmailContent::new(TEMPLATE, about, subject.into(), REASON)
             .says(introduction)
             .quotes(message)
             .leads("Show the current problems", format!("{site}/operator"));
-        let Ok(brand) = BrandCache::default().get(&self.api).await else { return false };
         let Ok(email) = Email::write(&content, brand, &self.settings.sender, address).await else { return true };
         let delivered = self.post.deliver(&email).await;
         let delivered = delivered.inspect_err(|error| tracing::warn!("an operator was not told of a problem: {error}"));

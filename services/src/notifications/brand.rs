@@ -29,6 +29,8 @@ pub(super) struct Brand {
     pub(super) logo: Option<(LogoView, Arc<[u8]>)>,
     /// The name for which the logo stands.
     pub(super) logo_name: String,
+    /// The URL of the pages. `None` if the node does not report it.
+    pub(super) public_url: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -45,6 +47,8 @@ struct BrandingView {
     name: String,
     accent: Option<AccentView>,
     logo: Option<LogoView>,
+    #[serde(rename = "publicUrl")]
+    public_url: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -73,6 +77,7 @@ impl BrandCache {
         // A node of an older build has no such route.
         let view = found(api.get::<BrandingView>("/api/branding?consistency=stale").await)?;
         let locale = Locale::of(view.as_ref().and_then(|view| view.languages.first()).map_or("", String::as_str));
+        let public_url = view.as_ref().and_then(|view| view.public_url.clone());
         let (name, accent, logo) = view.map_or((NAME.into(), None, None), |view| (view.name, view.accent, view.logo));
         let logo = match logo {
             Some(logo) => found(api.file(&logo.url).await)?.map(|file| (logo, file[..].into())),
@@ -83,6 +88,7 @@ impl BrandCache {
             logo_name: name.clone(),
             name,
             logo,
+            public_url,
             colour: accent.map_or(COLOUR.into(), |accent| accent.light),
         };
         self.lock().brand = Some((now_s, brand.clone()));

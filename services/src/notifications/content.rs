@@ -10,6 +10,7 @@ use holdfast_intake::display::ShowNotes;
 use holdfast_language::Locale;
 use holdfast_language::t;
 use holdfast_ledger::id::{Id, OrderId, ShowId, TicketId, UserId};
+use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 
 use super::format::Details;
 use super::origin::Origin;
@@ -161,8 +162,27 @@ pub(super) struct Paragraph {
 pub(super) struct Link {
     pub(super) label: &'static str,
     pub(super) url: String,
-    /// The path, if the page needs the recipient's session.
-    private_path: Option<String>,
+    /// The path, if the page needs the recipient's session, and what a guest's link opens there.
+    private: Option<(String, Opens)>,
+}
+
+/// What the link in an email opens for a guest, and so for anybody to whom they forward it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Opens {
+    /// These orders, and those of these tickets.
+    Only(Vec<Id>),
+    /// All that the guest has. After "Find my tickets", the link also proves the address.
+    All,
+}
+
+impl Opens {
+    pub(super) fn order(order: OrderId) -> Opens {
+        Opens::Only(vec![order.0])
+    }
+
+    pub(super) fn tickets(tickets: &[TicketId]) -> Opens {
+        Opens::Only(tickets.iter().take(ORDER_TICKETS_MAX).map(|ticket| ticket.0).collect())
+    }
 }
 
 /// One email, without its recipient.
@@ -295,19 +315,26 @@ impl EmailContent {
 
     /// Links to a page that opens without a session, or that only accounts have.
     pub(super) fn leads(self, label: &'static str, url: String) -> EmailContent {
-        EmailContent { link: Some(Link { label, url, private_path: None }), ..self }
+        EmailContent { link: Some(Link { label, url, private: None }), ..self }
     }
 
     /// Links to a private page of the recipient, which a guest opens through their link. `path` has no query.
-    pub(super) fn leads_in(self, about: About<'_>, label: &'static str, path: &str) -> EmailContent {
-        let link = Link { label, url: format!("{}{path}", about.site), private_path: Some(path.into()) };
+    pub(super) fn leads_in(self, about: About<'_>, label: &'static str, path: &str, opens: Opens) -> EmailContent {
+        let link = Link { label, url: format!("{}{path}", about.site), private: Some((path.into(), opens)) };
         EmailContent { link: Some(link), ..self }
+    }
+
+    pub(super) fn leads_to_order(self, about: About<'_>, label: &'static str, order: OrderId) -> EmailContent {
+        self.leads_in(about, label, &format!("/orders/{order}"), Opens::order(order))
     }
 
     /// Ends with the tickets, and links the buyer to the order.
     pub(super) fn about_order(self, about: About<'_>, label: &'static str, purchase: Purchase) -> EmailContent {
-        let path = purchase.order.map_or("/my/tickets".into(), |order| format!("/orders/{order}"));
-        self.lists(purchase).leads_in(about, label, &path)
+        if let Some(order) = purchase.order {
+            return self.lists(purchase).leads_to_order(about, label, order);
+        }
+        let tickets: Vec<_> = purchase.groups.iter().flat_map(|it| &it.lines).filter_map(|it| it.code_of).collect();
+        self.lists(purchase).leads_in(about, label, "/my/tickets", Opens::tickets(&tickets))
     }
 
     /// Like [`EmailContent::about_order`], with the receipts and credit notes that were issued with the event.
@@ -315,11 +342,23 @@ impl EmailContent {
         EmailContent { receipts_of: purchase.order, ..self }.about_order(about, label, purchase)
     }
 
+    /// Returns the query by which a node learns what a guest's link is to open; empty if there is no such link.
+    pub(super) fn link_query(&self) -> String {
+        match self.link.as_ref().and_then(|link| link.private.as_ref()) {
+            None => String::new(),
+            Some((_, Opens::All)) => "?about=all".into(),
+            Some((_, Opens::Only(ids))) => {
+                format!("?about={}", ids.iter().map(Id::to_string).collect::<Vec<_>>().join(","))
+            }
+        }
+    }
+
     /// Returns the email for a guest, who cannot sign in: its link goes through `guest_link`.
-    pub(super) fn for_guest(self, guest_link: &str) -> EmailContent {
-        let Some(Link { label, private_path: Some(path), .. }) = self.link.clone() else { return self };
-        self.says(t!("email-link-below-opens-tickets"))
-            .leads(label, format!("{guest_link}&next={}", path.replace('/', "%2F")))
+    pub(super) fn for_guest(self, guest_link: &str, proves_address: bool) -> EmailContent {
+        let Some(Link { label, private: Some((path, _)), .. }) = self.link.clone() else { return self };
+        let content = self.says(t!("email-link-below-opens-tickets"));
+        let content = if proves_address { content.says(t!("email-link-also-leads-other")) } else { content };
+        content.leads(label, format!("{guest_link}&next={}", path.replace('/', "%2F")))
     }
 
     /// Adds the recipient to the email's name, for an event with several recipients.

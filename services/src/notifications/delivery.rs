@@ -30,8 +30,10 @@ pub(super) const RETRY_MAX: Duration = Duration::from_secs(300);
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct ContactView {
-    /// The URL that signs a guest in.
+    /// The URL that opens the email's orders for a guest.
     guest_link: Option<String>,
+    #[serde(default)]
+    guest_link_proves: bool,
     email: Option<String>,
     #[serde(default)]
     verified: bool,
@@ -60,7 +62,8 @@ impl Delivery {
     /// Sends the email to its recipient, once. Banned and erased users get no email.
     pub(super) async fn send(&self, reader: UserId, content: &EmailContent) -> Result<(), HandlerError> {
         let Some(sending) = self.begin(content)? else { return Ok(()) };
-        let contact = self.api.get::<ContactView>(&format!("/api/services/users/{reader}/contact")).await;
+        let path = format!("/api/services/users/{reader}/contact{}", content.link_query());
+        let contact = self.api.get::<ContactView>(&path).await;
         let Some(contact) = found(contact)?.filter(|contact| !contact.banned && !contact.erased) else {
             count(content, "no_reader");
             return Ok(());
@@ -69,7 +72,7 @@ impl Delivery {
             return Ok(());
         }
         let content = match &contact.guest_link {
-            Some(link) => content.locale.with(|| content.clone().for_guest(link)),
+            Some(link) => content.locale.with(|| content.clone().for_guest(link, contact.guest_link_proves)),
             None => content.clone(),
         };
         content.locale.scope(self.post(sending, &content, &contact.email.unwrap_or_default(), contact.verified)).await

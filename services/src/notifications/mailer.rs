@@ -9,6 +9,7 @@ use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use serde::Deserialize;
 
+use super::brand::Brand;
 use super::content::{About, EmailContent, Purchase};
 use super::delivery::Delivery;
 use super::lookup::found;
@@ -39,18 +40,40 @@ impl Kind for Received {
     }
 }
 
+/// The URL with which the links in emails begin.
+#[derive(Clone)]
+pub(super) struct Site {
+    pub(super) url: String,
+    /// The shop's own setting takes its place.
+    pub(super) follows_shop: bool,
+}
+
+impl Site {
+    pub(super) fn of(&self, brand: &Brand) -> String {
+        brand.public_url.as_ref().filter(|_| self.follows_shop).unwrap_or(&self.url).clone()
+    }
+}
+
 /// Reads what emails need, and sends them.
 pub(super) struct Mailer {
     pub(super) api: Signed,
-    pub(super) public_url: String,
+    pub(super) site: Site,
     pub(super) delivery: Delivery,
 }
 
 impl Mailer {
-    pub(super) fn about(&self, received: &Received) -> About<'_> {
+    /// Returns the URL of the pages.
+    pub(super) async fn site(&self) -> Result<String, HandlerError> {
+        match self.site.follows_shop {
+            true => Ok(self.site.of(&self.delivery.brand.get(&self.api).await?)),
+            false => Ok(self.site.url.clone()),
+        }
+    }
+
+    pub(super) fn about<'a>(&self, received: &Received, site: &'a str) -> About<'a> {
         let event = &received.message.envelope;
         let origin = Origin { lineage: event.lineage, seq: event.seq, index: event.index };
-        About { entity: event.entity, version: event.version, time_ms: event.time_ms, origin, site: &self.public_url }
+        About { entity: event.entity, version: event.version, time_ms: event.time_ms, origin, site }
     }
 
     /// Returns the language that the ledger has for an order or a user, or else the shop's default.
@@ -78,7 +101,7 @@ impl Mailer {
         let prefetched = found(self.api.prefetch(&format!("/api/services/orders/{order}/confirmation")).await)?;
         let api = prefetched.unwrap_or_else(|| self.api.clone());
         let delivery = Delivery { api: api.clone(), ..self.delivery.clone() };
-        Ok(Mailer { api, public_url: self.public_url.clone(), delivery })
+        Ok(Mailer { api, site: self.site.clone(), delivery })
     }
 
     /// Returns an order with the current descriptions of its tickets; `None` if the ledger does not have it.

@@ -54,7 +54,7 @@ use crate::client::Signed;
 use daily_limit::DailyLimit;
 use delivery::{Delivery, RETRY_MAX};
 use emails::locks::Unpaid;
-use mailer::Mailer;
+use mailer::{Mailer, Site};
 use transport::EmailTransport;
 #[cfg(not(madsim))]
 use webhooks::Webhooks;
@@ -122,6 +122,7 @@ pub struct Notifications {
     post: Arc<dyn EmailTransport>,
     sent: SentLog,
     settings: Settings,
+    site: Site,
     retry_settings: RetrySettings,
     limit: DailyLimit,
     lock_email_delay: Duration,
@@ -142,6 +143,7 @@ impl Notifications {
             broker,
             post,
             sent,
+            site: Site { url: settings.public_url.clone(), follows_shop: false },
             settings,
             retry_settings: RetrySettings::default(),
             limit: DailyLimit(UNCONFIRMED_PER_DAY),
@@ -158,6 +160,12 @@ impl Notifications {
     /// Sets how many emails of one kind an unconfirmed address gets in a day. 0: no limit.
     pub fn unconfirmed_per_day(self, emails: u32) -> Notifications {
         Notifications { limit: DailyLimit(emails), ..self }
+    }
+
+    /// Sets whether links begin with the shop's public URL. [`Settings::public_url`] then serves only while the node
+    /// reports none.
+    pub fn follows_shop_url(self, follows_shop: bool) -> Notifications {
+        Notifications { site: Site { follows_shop, ..self.site }, ..self }
     }
 
     /// Sets the time after which the buyer of an unpaid order gets an email.
@@ -187,7 +195,7 @@ impl Notifications {
                     brand: Arc::clone(&brand),
                     failures: Arc::clone(&failures),
                 };
-                Arc::new(Mailer { api: self.api.clone(), public_url: self.settings.public_url.clone(), delivery })
+                Arc::new(Mailer { api: self.api.clone(), site: self.site.clone(), delivery })
             });
         let mut workers: Vec<Consumer> =
             (0..WORKERS).map(|_| self.consumer(&emails, None, EmailHandler(emails.clone()))).collect();

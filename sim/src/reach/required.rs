@@ -31,7 +31,7 @@ const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket 
     RevokeServiceKey SetAnswers SetBankAccount SetBootstrapToken SetBranding SetBuyerName SetDeployment SetGuestEmail \
     SetOrderEmail SetOrganiser SetPaymentMethods SetPolicy SetQuotas SetRoles SetRoomCeiling SetSalesSummary \
     SetSellerPolicy SetShopSettings SetShowPolicy SetTaggedOrganiser SetVisitorQuotas SignIn SignOut SignUp BeginGuest \
-    UnbanUser UndoAdmission UnwatchByLink UnwatchTicket UploadScans VerifyEmail WatchTicket";
+    UnbanUser UndoAdmission UnwatchByLink UnwatchTicket UploadScans VerifyEmail WatchTicket OpenOrders";
 
 /// The other steps that seeds need not reach, by their reason. The manual has the same table.
 pub const EXCEPTIONS: &[(&str, &str)] = &[

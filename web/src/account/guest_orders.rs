@@ -57,6 +57,9 @@ pub async fn ask_erase(visit: Visit) -> Result<Response, PageError> {
     if !viewer.guest {
         return Ok(go("/account"));
     }
+    if viewer.email.is_empty() {
+        return Ok(go("/auth/find"));
+    }
     ok(&ErasePage { chrome: Chrome::new(&visit, "orders"), email: viewer.email.clone(), alert: String::new() })
 }
 

@@ -1,5 +1,5 @@
-//! Guests: buyers without an account. They lock first, and give an email address when they pay. The link in their email
-//! opens their orders again, and lets them make an account.
+//! Guests: buyers without an account. They lock first, and give an email address when they pay. The link in an email
+//! opens its order again, and that of "Find my tickets" lets them make an account.
 
 use askama::Template;
 use axum::extract::Query;
@@ -97,7 +97,7 @@ pub async fn link(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     ok(&LinkPage { chrome: Chrome::new(&visit, "orders"), token, next, alert: String::new() })
 }
 
-/// `POST /auth/guest`: resumes the guest's session.
+/// `POST /auth/guest`: opens what the link is for. `next` only chooses the page, and opens nothing.
 pub async fn resume(visit: Visit, form: Form) -> Result<Response, PageError> {
     let (token, next) = (form.get("token").to_string(), form.get("next").to_string());
     match visit.api.post("/api/users/guest/link", json!({ "token": token })).send().await {
@@ -125,6 +125,10 @@ pub async fn claim(visit: Visit) -> Result<Response, PageError> {
     let viewer = visit.buyer()?;
     if !viewer.guest {
         return Ok(go("/orders"));
+    }
+    // An order's link gives its holder no address.
+    if viewer.email.is_empty() {
+        return Ok(go("/auth/find"));
     }
     ok(&ClaimPage {
         chrome: Chrome::new(&visit, "orders"),

@@ -58,6 +58,7 @@ pub struct Caller {
     pub pinned_version: Option<ApiVersion>,
     /// `false` for an API key without the scope `sell`, from which [`secrets`] withholds buyers and codes.
     sees_secrets: bool,
+    is_by_link: bool,
 }
 
 impl Caller {
@@ -71,6 +72,7 @@ impl Caller {
             pinned_version: None,
             workplace: Workplace::Chosen,
             sees_secrets: true,
+            is_by_link: false,
             language: None,
         }
     }
@@ -86,6 +88,7 @@ impl Caller {
             pinned_version: key.tagged.api_version,
             workplace: key.workplace(),
             sees_secrets: key.scopes.sell,
+            is_by_link: false,
             language: None,
         }
     }
@@ -107,6 +110,16 @@ impl Caller {
     pub fn as_holder(self, user: UserId) -> Caller {
         let epoch = if user == self.signed_in.user { self.signed_in.epoch } else { 0 };
         Caller { signed_in: SignedIn { user, epoch, ..self.signed_in }, ..self }
+    }
+
+    /// Returns the caller in the copy of their session that an order's link has made.
+    pub(super) fn by_link(self, signed_in: SignedIn) -> Caller {
+        Caller { signed_in, is_by_link: true, ..self }
+    }
+
+    /// Returns whether the caller has the request's order only by its emailed link.
+    pub fn is_by_link(&self) -> bool {
+        self.is_by_link
     }
 
     /// Returns the caller of a page, whose URL may name an organiser. Only a cookie signs in to pages.
@@ -265,6 +278,15 @@ async fn verify(app: &App, token: &str) -> Result<Option<Verified>, ApiError> {
 
 /// Returns the claims of a token for `purpose`; `None` if it is forged, expired, for another purpose, or malformed.
 pub async fn read_token<T: DeserializeOwned>(app: &App, purpose: Purpose, token: &str) -> Result<Option<T>, ApiError> {
+    Ok(read_dated_token(app, purpose, token).await?.map(|(claims, _)| claims))
+}
+
+/// Like [`read_token`], and also returns when the token was signed, in seconds since the Unix epoch.
+pub async fn read_dated_token<T: DeserializeOwned>(
+    app: &App,
+    purpose: Purpose,
+    token: &str,
+) -> Result<Option<(T, u64)>, ApiError> {
     let Some((_, key)) = key_of(app, token).await? else { return Ok(None) };
     Ok(app.tokens.read(purpose, token, &key, app.now_s()))
 }
@@ -338,6 +360,7 @@ fn standing(state: &Ledger, signed_in: SignedIn) -> Result<SessionState, StoreEr
         return Ok(if arrived { SessionState::Over } else { SessionState::NotYetHere });
     };
     let user = query::user(state, signed_in.user)?;
+    let user = user.filter(|user| !user.has_outdated_proof(signed_in.session, state.meta().version));
     let good = user.is_some_and(|user| !user.banned && !user.erased && user.epoch == signed_in.epoch)
         && state.meta().now_ms < session.expires_ms;
     Ok(if good { SessionState::Holds } else { SessionState::Over })

@@ -233,12 +233,13 @@ pub async fn list(
     LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     let find = |state: &Ledger, after: Option<&query::Cursor>, limit| {
-        let holders = query::holders(state, caller.signed_in)?;
-        query::of_holders(
-            &holders,
+        query::of_session(
+            state,
+            caller.signed_in,
             (after, limit),
             |(id, _)| *id,
             |user, after| query::orders_of_user(state, user, after, limit),
+            |user, id| Ok(query::order(state, id)?.filter(|order| order.user == user).map(|order| (id, order))),
         )
     };
     let mut seen = listing.read_whole(&app, find).await?;

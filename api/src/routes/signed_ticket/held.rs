@@ -199,9 +199,12 @@ pub(super) async fn held(
     listing: Paging,
 ) -> Result<Response, ApiError> {
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let holders = query::holders(state, caller.signed_in)?;
         let list = |user, after: Option<&Cursor>| query::tickets_held(state, user, state.meta().now_ms, after, limit);
-        let Page { rows, next } = query::of_holders(&holders, (after, limit), |held: &HeldTickets| held.order, list)?;
+        let one = |user, order| -> Result<_, StoreError> {
+            Ok(query::held_of_order(state, user, order, state.meta().now_ms)?.filter(|held| !held.tickets.is_empty()))
+        };
+        let Page { rows, next } =
+            query::of_session(state, caller.signed_in, (after, limit), |held: &HeldTickets| held.order, list, one)?;
         Ok(Page { rows: rows.into_iter().map(|held| HeldOrder::read(state, held)).collect::<Result<_, _>>()?, next })
     };
     let seen = listing.read(&app, find).await?;

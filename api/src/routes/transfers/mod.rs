@@ -184,7 +184,7 @@ async fn preview(
     let seen = app.read(Consistency::Linearizable, |state| Found::read(state, id)).await?;
     let found = seen.value.ok_or_else(|| not_found(seen.index))?;
     let reader = match caller {
-        Ok(caller) => Some(holder::of(&app, caller, Some(id.0)).await?.signed_in.user),
+        Ok(caller) => Some(holder::of_own(&app, caller, id.0).await?.signed_in.user),
         Err(_) => None,
     };
     Ok(json(StatusCode::OK, &found.view(&app, reader, seen.now_ms), seen.index))
@@ -242,7 +242,7 @@ async fn accept(
     }
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     app.read_own(done.index, |_| Ok(())).await?;
-    let caller = holder::of(&app, caller, Some(transfer.0)).await?;
+    let caller = holder::of_own(&app, caller, transfer.0).await?;
     respond(&app, &caller, transfer, &done).await
 }
 

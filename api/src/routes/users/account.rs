@@ -224,7 +224,7 @@ async fn superseded(app: &App, headers: &HeaderMap, has_key: bool, error: ApiErr
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct Erasure<'a> {
-    /// The current password. A guest omits it, and needs the session that their emailed link has opened.
+    /// The current password. A guest omits it, and needs the session that the link of "Find my tickets" has opened.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     password: Raw<'a>,

@@ -36,7 +36,7 @@ pub struct CurrentAccount {
     /// Present for an account that has listings, that is on a staff, or that the shop's policy does not let sell.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub selling: Option<StandingView>,
-    /// The number of a guest's orders and accepted tickets, if they have given at most one address.
+    /// The number of a guest's orders and accepted tickets, if they have given at most one address and opened no link.
     #[serde(skip)]
     pub purchases: Option<u32>,
 }
@@ -50,6 +50,7 @@ impl CurrentAccount {
 
     fn read(state: &Ledger, caller: &Caller) -> Result<Option<CurrentAccount>, StoreError> {
         let Some((user, personal)) = account_of(state, caller.signed_in.user)? else { return Ok(None) };
+        let is_alone = user.companions().is_empty() && user.linked().is_empty();
         Ok(Some(CurrentAccount {
             id: caller.signed_in.user,
             email: personal.email,
@@ -58,7 +59,7 @@ impl CurrentAccount {
             verified: user.verified,
             guest: user.guest.map(|_| true),
             selling: standing(state, caller.principal(), &user)?,
-            purchases: user.guest.filter(|_| user.companions().is_empty()).map(|guest| guest.orders + guest.received),
+            purchases: user.guest.filter(|_| is_alone).map(|guest| guest.orders + guest.received),
         }))
     }
 }

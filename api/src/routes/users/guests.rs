@@ -1,30 +1,24 @@
 //! Guests: buyers without a password. Requires cluster version 6.
 //!
-//! A guest locks first, and gives an email address when they pay. It is only a contact address. The emailed link opens
-//! their orders again and verifies the address, and only that session can turn the guest into an account.
+//! A guest locks first, and gives an email address when they pay. It is only a contact address. Only a session that has
+//! proved it by an [emailed link](super::guest_links) can turn the guest into an account.
 
-use aws_lc_rs::digest::{SHA256, digest};
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_ledger::command::Command;
-use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::planted::{Bug, at_work};
-use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::account::account_of;
 use super::agent;
 use super::credentials::{check_older_forms, email_refused, new_password};
-use super::email_links::{BAD_LINK, bad_link, token};
 use super::retry::start_session;
 use super::sign_in::{UserView, signed_in};
-use crate::app::signing_key::base64url_encode;
-use crate::app::token::Purpose;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
@@ -33,31 +27,6 @@ use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, Members, Raw};
 use crate::wire::shapes::{IfMatchParam, Problem};
-
-/// The lifetime of an emailed link, in seconds. Tickets go on sale up to two years before their show.
-const LINK_TTL_S: u64 = 2 * 366 * 24 * 3_600;
-
-/// The claims of an emailed link.
-#[derive(Serialize, Deserialize)]
-struct GuestLink {
-    sub: UserId,
-    /// A hash of the address to which it was sent. The link becomes invalid when the guest gives another.
-    mailbox: String,
-}
-
-fn mailbox(user: UserId, email: &str) -> String {
-    base64url_encode(&digest(&SHA256, format!("{user} {email}").as_bytes()).as_ref()[..16])
-}
-
-/// Returns the URL that opens a guest's orders, for an email to this address.
-pub fn guest_link(app: &App, user: UserId, email: &str) -> String {
-    // The guest may join another, who wrote the address in another case. Older nodes compare it as it was written.
-    let is_folded = versions::has_guest_addresses(app.cluster_version());
-    let mailbox = if is_folded { mailbox(user, &email.to_lowercase()) } else { mailbox(user, email) };
-    let (link, now_s) = (GuestLink { sub: user, mailbox }, app.now_s());
-    let token = app.tokens.sign(Purpose::Guest, link, now_s, Some(now_s + LINK_TTL_S));
-    format!("{}/auth/guest?token={token}", app.shop().public_url)
-}
 
 /// Returns the address that was sent with a payment or a transfer, if the caller is a guest. An account's tickets
 /// go to the account's own address.
@@ -113,45 +82,6 @@ pub async fn begin(State(app): State<App>, headers: HeaderMap, body: JsonBody) -
 }
 
 #[derive(Deserialize, ToSchema)]
-pub(super) struct OpenedGuestLink<'a> {
-    /// The token of the emailed link.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    token: Raw<'a>,
-    /// `true`: the session's token is in the response's body, and no cookie is set.
-    #[serde(default, rename = "withToken")]
-    with_token: bool,
-}
-
-impl Members for OpenedGuestLink<'_> {}
-
-/// `POST /api/users/guest/link`: starts a guest session from the token in the guest's emailed link. This verifies the
-/// email address, and gives the session the purchases of the other guests with that address. Sessions that have not
-/// proved the address then end.
-#[utoipa::path(
-    post, path = "/api/users/guest/link", tag = "users", params(IfMatchParam), request_body = OpenedGuestLink,
-    responses((status = 200, description = "The guest", body = UserView))
-)]
-pub async fn resume(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
-    precondition::check_untagged(&headers)?;
-    let sent: OpenedGuestLink = body.parse_known()?;
-    let token = token(sent.token).ok_or_else(|| ApiError::bad_field("token", "invalid", BAD_LINK))?;
-    let link: GuestLink = session::read_token(&app, Purpose::Guest, &token).await?.ok_or_else(bad_link)?;
-    let read = |state: &Ledger| {
-        let user = query::successor(state, link.sub)?;
-        Ok((user, query::personal(state, user)?))
-    };
-    let (user, personal) = app.read(Consistency::Linearizable, read).await?.value;
-    let is_mailbox =
-        |email: &String| [email, &email.to_lowercase()].iter().any(|it| mailbox(link.sub, it) == link.mailbox);
-    let email = personal.map(|personal| personal.email).filter(is_mailbox).ok_or_else(bad_link)?;
-    let command = Command::ResumeGuest { user, email: email.clone(), agent: agent::label(&headers) };
-    // The response does not reveal why a link fails: the guest may be banned, or have an account by now.
-    let done = start_session(&app, &headers, command).await?.map_err(|_| bad_link())?;
-    Ok(signed_in(&app, &headers, StatusCode::OK, &email, &done, sent.with_token))
-}
-
-#[derive(Deserialize, ToSchema)]
 pub(super) struct GuestClaim<'a> {
     /// The password of a new account. Without it, the purchases move to the verified account that has the address.
     #[serde(borrow)]
@@ -162,7 +92,7 @@ pub(super) struct GuestClaim<'a> {
 impl Members for GuestClaim<'_> {}
 
 /// `POST /api/users/guest/claim`: turns the guest into an account, or moves their purchases to an existing one. Only a
-/// session that was started from the emailed link may do this.
+/// session that was started from the link of `POST /api/users/find-tickets` may do this.
 #[utoipa::path(
     post, path = "/api/users/guest/claim", tag = "users", security(("session" = [])), params(IfMatchParam),
     request_body = GuestClaim,

@@ -13,6 +13,7 @@ mod current;
 mod email_links;
 mod emails;
 mod guesses;
+mod guest_links;
 mod guest_orders;
 mod guests;
 mod keys;
@@ -26,7 +27,8 @@ pub use claim::new_operator_token;
 pub use credentials::{account_at, check_older_forms, email_refused, new_email};
 pub use current::CurrentAccount;
 pub use email_links::mailed_link;
-pub use guests::{given_address, guest_link};
+pub use guest_links::{Reach, Subject, guest_link};
+pub use guests::given_address;
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::wire::error::code_groups::ENDED_ORDERS;
@@ -47,7 +49,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(guests::begin), Need::SignIn, Load::Begin)
         .starts_session()
         .takes_credentials()
-        .route(routes!(guests::resume), Need::SignIn, Load::Exempt)
+        .route(routes!(guest_links::open), Need::SignIn, Load::Exempt)
         .starts_session()
         .errors(&["link_invalid"])
         .takes_credentials()

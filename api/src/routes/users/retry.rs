@@ -17,7 +17,11 @@ type Proposed = Result<Result<Done, RefusedCommand>, ApiError>;
 
 /// Proposes a command that starts a session, and retries it once if its outcome is unknown.
 pub(super) async fn start_session(app: &App, headers: &HeaderMap, command: Command) -> Proposed {
-    let actor = Actor::Anonymous.in_language(language::of_request(app, headers));
+    start_session_as(app, Actor::Anonymous.in_language(language::of_request(app, headers)), command).await
+}
+
+/// Like [`start_session`], for a command that may continue the caller's session instead.
+pub(super) async fn start_session_as(app: &App, actor: Actor, command: Command) -> Proposed {
     match app.propose(actor.clone(), None, command.clone()).await {
         // If the retry fails too, the first attempt may still have been applied: its error is the true one.
         Err(unknown) if unknown.is_outcome_unknown() => retry(app, &actor, command).await.map_err(|_| unknown),

@@ -132,7 +132,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         AccountRequired => (StatusCode::FORBIDDEN, "Guests cannot do this; create an account first"),
         VerifiedAccountRequired => (StatusCode::FORBIDDEN, "This needs an account with a confirmed email address"),
         EmailRequired => (StatusCode::BAD_REQUEST, "Give an email address for your tickets"),
-        EmailNotProven => (StatusCode::FORBIDDEN, "Open the link in the email with your tickets first"),
+        EmailNotProven => (StatusCode::FORBIDDEN, "Open a fresh link from \"Find my tickets\" first"),
         NotAGuest => (StatusCode::CONFLICT, "This is only for guests; an account is changed by its owner"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
         Answer(refusal) => super::answer_refusals::status_and_message(refusal),

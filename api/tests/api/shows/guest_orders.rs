@@ -5,7 +5,7 @@ use holdfast_testkit::shows::{Show, all_pages};
 use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use super::guests::{mailer, purchase, verify};
+use super::guests::{found_link, mailer, purchase, verify};
 use super::{each, rejected};
 
 const TICKETS: &str = "/api/users/me/tickets";
@@ -42,7 +42,7 @@ async fn a_correction_sends_new_codes_and_shuts_out_the_old_address() {
     let old = codes(&mut stranger).await;
     buyer.put("/api/users/me/email", json!({ "email": new_email() })).await.is(200);
 
-    stranger.get(TICKETS).await.is(401);
+    assert!(codes(&mut stranger).await.is_empty());
     rejected(&stranger.post("/api/users/guest/link", link).await, 400, "link_invalid", Some("token"));
     let new = codes(&mut buyer).await;
     for (code, is_valid) in [(&old[0], false), (&new[0], true)] {
@@ -73,15 +73,16 @@ async fn a_rejected_request_leaves_the_address_and_its_link() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn every_link_of_an_address_opens_all_its_orders() {
+async fn the_link_of_a_search_opens_all_orders_of_its_address() {
     let (world, email) = (World::shared().await, new_email());
     let (_, first) = purchase(world, &email.to_uppercase()).await;
-    let (mut typist, second) = purchase(world, &email).await;
+    let mut typist = purchase(world, &email).await.0;
+    let second = found_link(world, &mut typist).await;
     assert_eq!(codes(&mut typist).await.len(), 2, "typing an address opens nothing of it");
     let all = codes(&mut opened(world, &second).await).await;
     assert_eq!(all.len(), 4);
     typist.get(TICKETS).await.is(401);
-    assert_eq!(codes(&mut opened(world, &first).await).await, all);
+    assert_eq!(codes(&mut opened(world, &first).await).await, all[2..], "an order's link follows its order");
 }
 
 #[tokio::test(start_paused = true)]
@@ -118,7 +119,8 @@ async fn an_account_receives_the_guest_orders_of_an_address_that_it_has_verified
 #[tokio::test(start_paused = true)]
 async fn a_guest_is_erased_from_their_link_or_by_an_operator() {
     let (world, mut operator) = (World::shared().await, Client::operator().await);
-    let (mut buyer, link) = purchase(world, &new_email()).await;
+    let mut buyer = purchase(world, &new_email()).await.0;
+    let link = found_link(world, &mut buyer).await;
     let (path, erase) = (format!("/api/operator/users/{}", buyer.user_id().await), Some(json!({})));
     rejected(&buyer.send("DELETE", "/api/users/me", erase.clone()).await, 403, "email_not_proven", None);
     opened(world, &link).await.send("DELETE", "/api/users/me", erase).await.is(204);

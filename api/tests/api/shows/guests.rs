@@ -13,40 +13,58 @@ use serde_json::{Value, json};
 use super::{Show, each, rejected};
 use crate::limits::behind_a_proxy;
 
-pub(super) async fn guest(mut visitor: Client) -> Client {
+pub async fn guest(mut visitor: Client) -> Client {
     visitor.send("POST", "/api/users/guest", None).await.is(201);
     visitor
 }
 
 /// Returns a client of the notifications service, which puts links into emails.
-pub(super) async fn mailer(world: &World) -> Client {
+pub async fn mailer(world: &World) -> Client {
     let key = ServiceKey::from_seed(Service::Notifications, &[42; 32]);
     world.as_system(key.register()).await;
     Client::anonymous(&world.url).with("authorization", format!("Bearer {}", key.token("holdfast", clock::now_s())))
 }
 
-pub(super) fn token_of(url: &Value) -> Value {
+pub fn token_of(url: &Value) -> Value {
     json!({ "token": url.as_str().expect("a link").split_once("token=").expect("a token").1 })
 }
 
-/// Lets a new guest buy two tickets. Returns the guest, and the body with the token of their emailed link.
+/// Returns the body with the token of the link in an email to a guest.
+pub async fn link_about(world: &World, guest: &str, about: &str) -> Value {
+    let contact = mailer(world).await.get(&format!("/api/services/users/{guest}/contact?about={about}")).await;
+    token_of(&contact.body["guestLink"])
+}
+
+/// Uses "Find my tickets" for the newest guest of an address, and returns the body with the token of its link.
+pub async fn found_link(world: &World, guest: &mut Client) -> Value {
+    let me = guest.get("/api/users/me").await.is(200);
+    guest.post("/api/users/find-tickets", json!({"email": me.body["email"]})).await.is(202);
+    link_about(world, &me.id(), "all").await
+}
+
+/// Returns the id of the emailed link that was requested last.
+pub async fn last_request(world: &World) -> String {
+    let mut service = mailer(world).await;
+    let events = service.get("/api/events?limit=1").await.body["last"].as_str().unwrap().parse::<u64>().unwrap();
+    let last = service.get(&format!("/api/events?after={}", events - 1)).await.body;
+    last["events"][0]["data"]["requestId"].as_str().expect("a request").into()
+}
+
+/// Lets a new guest buy two tickets. Returns the guest, and the body with the token of the order's link.
 pub(super) async fn purchase(world: &World, email: &str) -> (Client, Value) {
     let (show, mut buyer) = (Show::standing(&world.url, 20, 10).await, guest(Client::anonymous(&world.url)).await);
     let order = show.order(&buyer, json!({"quantity": 2})).await.is(201).id();
     rejected(&show.order(&buyer, json!({"quantity": 1})).await, 409, "guest_has_order", None);
     rejected(&buyer.pay(&order, "tok_visa").await, 400, "email_required", Some("email"));
     buyer.post("/api/payments", json!({"orderId": order, "token": "tok_visa", "email": email})).await.is(201);
-    let contact = mailer(world).await.get(&format!("/api/services/users/{}/contact", buyer.user_id().await)).await;
-    (buyer, token_of(&contact.body["guestLink"]))
+    let link = link_about(world, &buyer.user_id().await, &order).await;
+    (buyer, link)
 }
 
 pub(super) async fn verify(world: &World, user: &mut Client) {
     let id = user.user_id().await;
     user.post("/api/users/me/verification", json!({})).await.is(202);
-    let events =
-        mailer(world).await.get("/api/events?limit=1").await.body["last"].as_str().unwrap().parse::<u64>().unwrap();
-    let last = mailer(world).await.get(&format!("/api/events?after={}", events - 1)).await.body;
-    let request = json!({ "request": last["events"][0]["data"]["requestId"] });
+    let request = json!({ "request": last_request(world).await });
     let link = mailer(world).await.post(&format!("/api/services/users/{id}/link"), request).await.is(200).body;
     user.post("/api/users/verify", token_of(&link["url"])).await.is(200);
 }
@@ -54,7 +72,8 @@ pub(super) async fn verify(world: &World, user: &mut Client) {
 #[tokio::test(start_paused = true)]
 async fn a_guest_becomes_an_account_only_by_the_emailed_link() {
     let (world, email) = (World::shared().await, new_email());
-    let (mut buyer, link) = purchase(world, &email).await;
+    let mut buyer = purchase(world, &email).await.0;
+    let link = found_link(world, &mut buyer).await;
     let current = buyer.get("/api/users/currentuser").await.body["currentUser"].clone();
     assert_eq!((&current["guest"], &current["email"]), (&json!(true), &json!(email)));
     let (password, credentials) = (json!({ "password": PASSWORD }), json!({"email": email, "password": PASSWORD}));
@@ -78,7 +97,8 @@ async fn a_guests_purchases_join_the_verified_account_of_their_address() {
     let mut account = Client::anonymous(&world.url);
     account.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
     verify(&world, &mut account).await;
-    let (mut buyer, link) = purchase(&world, &email).await;
+    let mut buyer = purchase(&world, &email).await.0;
+    let link = found_link(&world, &mut buyer).await;
     assert_eq!(account.get("/api/users/me/tickets").await.body, json!([]), "a stranger may have typed the address");
     let payment = format!("/api/payments/{}", buyer.get("/api/orders").await.body[0]["paymentId"].as_str().unwrap());
     buyer.until(&payment, |payment| payment.body["status"] == "captured").await;

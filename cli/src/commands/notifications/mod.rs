@@ -57,7 +57,7 @@ pub struct NotificationsArgs {
     /// emails. Needed with --smtp, unless the server is on this machine
     #[arg(long, env = "HOLDFAST_FROM", value_name = "ADDRESS")]
     from: Option<Sender>,
-    /// URL of the pages, with which links in emails begin; default: the first --api
+    /// URL of the pages, with which links in emails begin; default: the shop's public URL
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     public_url: Option<String>,
     /// Emails of one kind that an unconfirmed address gets in a day; 0: no limit. Emails about card payments, and those
@@ -104,6 +104,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
         None => Arc::new(directory_transport(&args.outbox)?),
     };
     let sent = sent_log(args.data.as_deref())?;
+    let follows_shop_url = args.public_url.is_none();
     let public_url = args.public_url.or_else(|| args.api.api.first().cloned()).unwrap_or_default();
     let settings = Settings {
         public_url: public_url.trim_end_matches('/').to_string(),
@@ -142,6 +143,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     let usual = RetrySettings::default();
     let retry_settings = RetrySettings { ack_wait: args.ack_wait.map_or(usual.ack_wait, Duration::from_secs), ..usual };
     let notifications = Notifications::new(api, broker, post, sent, settings)
+        .follows_shop_url(follows_shop_url)
         .retry_settings(retry_settings)
         .unconfirmed_per_day(args.unconfirmed_per_day);
     tokio::select! {

@@ -7,13 +7,18 @@
 
 use crate::entities::{Guest, Personal, User};
 use crate::entry::{Decided, Entry};
-use crate::id::UserId;
+use crate::id::{SessionId, UserId};
 use crate::limits::GUEST_TTL_MS;
 use crate::outcome::Reply;
-use crate::storage::store::Write;
+use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, agent: &str) -> Decided {
+    let (user, session) = create(entry, agent)?;
+    Ok(Reply::SignedIn { user, session, epoch: 0 })
+}
+
+pub(super) fn create<S: Write>(entry: &mut Entry<S>, agent: &str) -> Result<(UserId, SessionId), StoreError> {
     let id = UserId(entry.mint());
     let personal = Personal { email: String::new(), password_hash: String::new() };
     entry.state.insert(Table::Personal, id.as_bytes(), &personal)?;
@@ -23,5 +28,5 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, agent: &str) -> Decided {
     (user.roles.seller, user.guest) = (false, Some(guest));
     let session = entry.open_session(id, &mut user, agent)?;
     entry.create_user(id, &user)?;
-    Ok(Reply::SignedIn { user: id, session, epoch: user.epoch })
+    Ok((id, session))
 }

@@ -10,6 +10,7 @@ pub(super) mod collect_guest_orders;
 pub(super) mod correct_email;
 pub(super) mod create_api_key;
 pub(super) mod erase_user;
+pub(super) mod open_orders;
 pub(crate) mod pin_api_key;
 pub(super) mod record_lost_address;
 pub(super) mod refresh_session;

@@ -22,10 +22,13 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller) -> Decided {
         return unchanged();
     }
     let expires_ms = refreshed_ms + entry.state.meta.policy.session_ttl_ms;
-    let session = Session { refreshed_ms, expires_ms, ..session };
     let row = entry.user_required(user)?;
-    for holder in entry.state.holders((user, &row), id)? {
-        entry.state.put(Table::Sessions, &keys::pair(holder.0, id.0), &session)?;
+    let mut holders = entry.state.holders((user, &row), id)?;
+    holders.extend(entry.state.linked_by_owner(row.linked(), id)?.into_iter().map(|(owner, _)| owner));
+    for holder in holders {
+        let key = keys::pair(holder.0, id.0);
+        let copy: Session = entry.state.row_required(Table::Sessions, &key)?;
+        entry.state.put(Table::Sessions, &key, &Session { refreshed_ms, expires_ms, ..copy })?;
     }
     Ok(Reply::Done)
 }

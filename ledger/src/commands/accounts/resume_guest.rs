@@ -10,7 +10,11 @@
 //! Since version 8, sessions that have proved the address stay. So the link opens the guest who has proved it before,
 //! and its own guest joins them.
 //!
-//! Stories: "a guest buys and claims an account", "a link opens all orders of its address".
+//! Since version 12, only the fresh link of "Find my tickets" is sent as this command, and the others as `OpenOrders`. A
+//! session that proved the address before has ended, because a forwarded ticket may have begun it.
+//!
+//! Stories: "a guest buys and claims an account", "a link opens all orders of its address", "a links session ends at
+//! version 12".
 
 use super::collect_guest_orders::{collect, join};
 use crate::email;
@@ -19,6 +23,7 @@ use crate::entry::{Decided, Entry, settle};
 use crate::event::EventType;
 use crate::id::{SessionId, UserId};
 use crate::outcome::{Refusal, Reply};
+use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -65,6 +70,14 @@ fn proven_namesake<S: Write>(entry: &mut Entry<S>, id: UserId, email: &str) -> R
 /// Opens a session that has proved a guest's address.
 fn open<S: Write>(entry: &mut Entry<S>, id: UserId, agent: &str, collects: bool) -> Decided {
     let mut user = entry.user_required(id)?;
+    if entry.has(Feature::OrderLinks) {
+        for session in entry.state.ids_under(Table::Sessions, id.as_bytes(), user.sessions as usize)? {
+            if user.has_outdated_proof(SessionId(session), entry.state.meta.version) {
+                entry.close_session(&keys::pair(id.0, session), &mut user)?;
+            }
+        }
+        user.tagged.proved_by_request = Some(());
+    }
     let session = entry.open_session(id, &mut user, agent)?;
     if entry.has(Feature::OrderAddresses) {
         let sessions = entry.state.ids_under(Table::Sessions, id.as_bytes(), user.sessions as usize)?;

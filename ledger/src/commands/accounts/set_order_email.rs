@@ -4,6 +4,7 @@
 //! - The guest's other tickets keep their address, codes and link.
 //! - A correction sends the tickets to the new address. Unless the session has proved the old one, it replaces their
 //!   codes, and the old address is told.
+//! - The order's link cannot change the address at which it has arrived.
 //!
 //! Story: "an address belongs to an order".
 
@@ -24,6 +25,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     entry.user_required(user)?.guest.ok_or(Refusal::NotAGuest)?;
     if order.status != OrderStatus::Created && !order.is_sold() {
         return Err(order.status.refusal(id).into());
+    }
+    let is_linked = entry.linked_orders(caller)?.is_some();
+    if is_linked && email::folded(&entry.state.address_of(user)?) != email::folded(address) {
+        return Err(Refusal::EmailNotProven.into());
     }
     change(entry, (id, &order), Some(session), address)
 }

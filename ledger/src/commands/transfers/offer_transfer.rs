@@ -2,6 +2,7 @@
 //! cluster.
 //!
 //! - No ticket may be admitted, being refunded, listed or in another open transfer, and its show must allow transfers.
+//! - A session that an order's link has opened offers only the tickets of such orders.
 //! - The sender's codes stay valid until the transfer is accepted.
 //! - The transfer expires after a week, or when the first of its tickets can no longer be transferred.
 //! - Beyond the sender's daily invitations, the transfer has no address, so no email is sent. Since version 7.
@@ -30,8 +31,12 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, ids: &[Ticket
     }
     let now_ms = entry.now_ms();
     let (mut tickets, mut ends_ms) = (Vec::with_capacity(ids.len()), now_ms + TRANSFER_TTL_MS);
+    let linked = entry.linked_orders(caller)?;
     for &id in ids {
         let sold = entry.purchase(id)?;
+        if linked.as_ref().is_some_and(|orders| !orders.contains(&sold.order_id)) {
+            return Err(Refusal::NotOwner.into());
+        }
         let closes_ms = sold.check_offer(sender, now_ms).map_err(|why| Refusal::of_ticket(id, why))?;
         ends_ms = ends_ms.min(closes_ms);
         tickets.push((id, sold.ticket.custody.issue));

@@ -6,6 +6,7 @@ pub(crate) mod email_index;
 mod guest_addresses;
 pub(crate) mod guests;
 mod languages;
+mod linked_orders;
 mod quotas;
 mod readdressing;
 pub(crate) mod requests;

@@ -19,7 +19,8 @@ impl<S: Read> State<S> {
     pub(crate) fn holders(&self, (id, user): (UserId, &User), session: SessionId) -> Result<Vec<UserId>, StoreError> {
         let mut holders = vec![id];
         for companion in user.companions() {
-            holders.extend(self.store.get(Table::Sessions, &keys::pair(companion.0, session.0))?.map(|_| *companion));
+            let row: Option<Session> = self.row(Table::Sessions, &keys::pair(companion.0, session.0))?;
+            holders.extend(row.filter(|row| row.tagged.orders.is_none()).map(|_| *companion));
         }
         Ok(holders)
     }

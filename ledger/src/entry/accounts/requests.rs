@@ -22,7 +22,7 @@ impl<S: Read> State<S> {
     }
 
     /// Returns the live and expired requests of a user. The user's counter bounds them.
-    fn requests_of(&self, id: UserId, user: &User) -> Result<Vec<(RequestId, Request)>, StoreError> {
+    pub(crate) fn requests_of(&self, id: UserId, user: &User) -> Result<Vec<(RequestId, Request)>, StoreError> {
         let to = prefix_end(id.as_bytes());
         let limit = user.requests as usize;
         let rows = self.store.range(Table::Requests, id.as_bytes(), to.as_deref(), Order::Ascending, limit)?;

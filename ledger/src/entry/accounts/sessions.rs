@@ -17,13 +17,14 @@ impl<S: Write> Entry<'_, S> {
         let session = SessionId(self.mint());
         let created_ms = self.now_ms();
         let expires_ms = created_ms + self.state.meta.policy.session_ttl_ms;
-        let row = Session { created_ms, refreshed_ms: created_ms, expires_ms, agent: label(agent).into() };
+        let agent = label(agent).into();
+        let row = Session { created_ms, refreshed_ms: created_ms, expires_ms, agent, tagged: Default::default() };
         self.state.insert(Table::Sessions, &keys::pair(id.0, session.0), &row)?;
         user.sessions += 1;
         Ok(session)
     }
 
-    fn make_room(&mut self, id: UserId, user: &mut User) -> Result<(), StoreError> {
+    pub(super) fn make_room(&mut self, id: UserId, user: &mut User) -> Result<(), StoreError> {
         if user.sessions == 0 {
             return Ok(());
         }

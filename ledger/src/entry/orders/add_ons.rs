@@ -26,15 +26,21 @@ impl<S: Write> Entry<'_, S> {
         Ok(if self.cached.categories.required(self.state, *category.as_bytes())?.is_add_on() { 0 } else { quantity })
     }
 
-    /// Checks that a user who wants nothing but add-ons holds a ticket of their show.
+    /// Checks that a user who wants nothing but add-ons holds a ticket of their show, or has opened the link of one.
     pub fn check_ticket_held(&mut self, show: ShowId, user: UserId) -> Result<(), Stop> {
         let door = Door { show, seller: self.show_required(show)?.organiser.unwrap_or_default() };
         let account = self.user_required(user)?;
-        for holder in [&user].into_iter().chain(account.companions()) {
+        let own = [&user].into_iter().chain(account.companions()).map(|holder| (*holder, None));
+        let linked = self.linked_of_user(user)?.into_iter().map(|(holder, orders)| (holder, Some(orders)));
+        for (holder, orders) in own.chain(linked) {
             let prefix = [&door.key()[..], holder.as_bytes()].concat();
             for id in self.state.ids_under(Table::GuestLists, &prefix, HELD_SEARCHED_MAX)?.into_iter().map(TicketId) {
                 let ticket = self.ticket_required(id)?;
-                if !ticket.is_add_on() && self.state.stake(id, &ticket)?.is_some_and(|stake| stake.holder.is_some()) {
+                let is_open = orders.as_ref().is_none_or(|all| ticket.bought_by().is_some_and(|it| all.contains(&it)));
+                if !is_open || ticket.is_add_on() {
+                    continue;
+                }
+                if self.state.stake(id, &ticket)?.is_some_and(|stake| stake.holder.is_some()) {
                     return Ok(());
                 }
             }

@@ -771,6 +771,12 @@ fn about_guests() -> BoxedStrategy<Command> {
         text().prop_map(|agent| Command::BeginGuest { agent }),
         text().prop_map(|email| Command::SetGuestEmail { email }),
         (user(), text(), text()).prop_map(|(user, email, agent)| Command::ResumeGuest { user, email, agent }),
+        (text(), vec(order(), 0..3), text()).prop_map(|(email, orders, agent)| Command::OpenOrders {
+            email,
+            orders,
+            agent,
+            tagged: Default::default()
+        }),
         maybe(secret(text())).prop_map(|password_hash| Command::ClaimGuest { password_hash }),
         user().prop_map(|user| Command::RequestTickets { user }),
         user().prop_map(|user| Command::ResendTickets { user }),

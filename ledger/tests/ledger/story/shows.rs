@@ -12,6 +12,7 @@
 //! | `bob: confirm o1`, `bob: wait c1 2`, `bob: unwait c1` | a free order; the waiting list |
 //! | `unsubscribe bob t1` | the link in an email about a price |
 //! | `gus: guest`, `gus: guest_email g@example.com`, `phone: resume gus g@example.com`, `phone: claim_guest [password=true]` | guests |
+//! | `pal: open_orders g@example.com o1 o2`, then `pal_as_gus: …` | the link in an email about orders |
 //! | `nobody: find_tickets gus`, `resend gus`, `bob: collect` | sends tickets again; takes the guest orders of an address |
 //! | `ann: daily_summary true` | one email a day about sales |
 //! | `show_policy [approval=true] [shows=N]`, `organiser ann [approved=true] [shows=N]` | who may organise |
@@ -103,6 +104,13 @@ fn about_users<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
         "guest" => Command::BeginGuest { agent: String::new() },
         "guest_email" => Command::SetGuestEmail { email: text(arguments)? },
         "resume" => Command::ResumeGuest { user: user(arguments)?, email: text(arguments)?, agent: String::new() },
+        "open_orders" => {
+            let (email, mut orders) = (text(arguments)?, Vec::new());
+            while let Some(name) = arguments.next_pos() {
+                orders.push(OrderId(story.names.id(name)?));
+            }
+            Command::OpenOrders { email, orders, agent: String::new(), tagged: Default::default() }
+        }
         "find_tickets" => Command::RequestTickets { user: user(arguments)? },
         "resend" => Command::ResendTickets { user: user(arguments)? },
         "collect" => Command::CollectGuestOrders,

@@ -36,7 +36,7 @@ async fn send_tickets(mailer: &Mailer, about: About<'_>, order: Order) -> Result
         .says(t!("email-tickets-order-now-nothing"))
         .lists(Purchase { is_free: order.purchase().is_free, ..tickets })
         .line(t!("order-number-order-number"), order_number(&order.id.to_string()))
-        .leads_in(about, t!("email-show-your-tickets"), "/my/tickets");
+        .leads_in(about, t!("email-show-your-tickets"), "/my/tickets", Opens::order(order.id));
     mailer.send_with_tickets(order.buyer, content, &held, None).await
 }
 

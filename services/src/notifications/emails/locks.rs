@@ -72,7 +72,8 @@ pub struct Unpaid {
 
 impl Unpaid {
     async fn remind(&self, received: &Received) -> Result<(), HandlerError> {
-        let (mailer, about) = (&*self.mailer, self.mailer.about(received));
+        let site = self.mailer.site().await?;
+        let (mailer, about) = (&*self.mailer, self.mailer.about(received, &site));
         let Some(end_ms) = lock_end_ms(mailer, received) else { return Ok(()) };
         let lock_ms = end_ms.saturating_sub(about.time_ms);
         let delay_ms = (self.delay.as_millis() as u64).min(lock_ms / 3);

@@ -45,7 +45,8 @@ macro_rules! features {
             if is_silent(&received.message.body) {
                 return Ok(());
             }
-            let about = mailer.about(received);
+            let site = mailer.site().await?;
+            let about = mailer.about(received, &site);
             [$($feature::handle(mailer, received, about).await),+].into_iter().collect()
         }
     };

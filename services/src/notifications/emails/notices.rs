@@ -116,7 +116,8 @@ impl Notices {
         let path = format!("/api/services/shows/{}/jobs/{}", notice.show_id, notice.job_id);
         let show = found(mailer.api.get::<Announcement>(&path).await)?;
         let Some(show) = show.filter(|show| !show.superseded) else { return Ok(()) };
-        let (about, now_ms) = (mailer.about(received), mailer.api.now_s() * 1_000);
+        let site = mailer.site().await?;
+        let (about, now_ms) = (mailer.about(received, &site), mailer.api.now_s() * 1_000);
         let held = match notice.kind {
             NoticeKind::Move | NoticeKind::Reminder if !notice.ticket_ids.is_empty() => {
                 mailer.held(user, &notice.ticket_ids).await?
@@ -211,9 +212,10 @@ fn finish(content: EmailContent, about: About<'_>, notice: &Notice, listed: Purc
         if has_more { content.line(t!("further-tickets"), (notice.tickets_held - shown).to_string()) } else { content };
     match notice.order_id {
         _ if notice.tickets_held > 0 && notice.kind != NoticeKind::Cancellation => {
-            content.leads_in(about, t!("email-show-your-tickets"), &format!("/my/tickets/{}", notice.show_id))
+            let (path, opens) = (format!("/my/tickets/{}", notice.show_id), Opens::tickets(&notice.ticket_ids));
+            content.leads_in(about, t!("email-show-your-tickets"), &path, opens)
         }
-        Some(order) => content.leads_in(about, t!("email-show-the-order"), &format!("/orders/{order}")),
+        Some(order) => content.leads_to_order(about, t!("email-show-the-order"), order),
         None => content.leads(t!("email-show-the-event"), format!("{}/shows/{}", about.site, notice.show_id)),
     }
 }
@@ -263,7 +265,7 @@ fn moved(
     };
     let content = finish(with_message(content, show), about, notice, listed);
     match notice.order_id {
-        Some(order) => content.leads_in(about, t!("email-show-the-order"), &format!("/orders/{order}")),
+        Some(order) => content.leads_to_order(about, t!("email-show-the-order"), order),
         None => content,
     }
 }

@@ -7,7 +7,7 @@ pub(super) use holdfast_ledger::event::EventType;
 pub(super) use holdfast_ledger::id::{OrderId, TicketId, UserId};
 
 pub(super) use crate::notifications::content::{
-    About, BUYER, EmailContent, Purchase, SELLER, Template, ToBuyer, Unsubscribe,
+    About, BUYER, EmailContent, Opens, Purchase, SELLER, Template, ToBuyer, Unsubscribe,
 };
 pub(super) use crate::notifications::format::{duration, money};
 pub(super) use crate::notifications::lookup::found;

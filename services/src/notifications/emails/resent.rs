@@ -30,14 +30,13 @@ async fn resend(mailer: &Mailer, about: About<'_>, user: UserId) -> Result<(), H
     let Some(purchase) = mailer.tickets(&tickets).await? else {
         let content = EmailContent::new(RESENT, about, t!("email-your-tickets-and-orders").into(), t!(REQUESTED))
             .says(t!("email-link-leads-orders-address"))
-            .leads_in(about, t!("email-show-your-orders"), "/orders");
+            .leads_in(about, t!("email-show-your-orders"), "/orders", Opens::All);
         return mailer.send(user, &content).await;
     };
     let content =
         EmailContent::new(RESENT, about, t!("email-your-tickets-event", event = purchase.event), t!(REQUESTED))
             .says(t!("email-here-tickets-again-use"))
-            .says(t!("email-link-also-leads-other"))
             .lists(purchase)
-            .leads_in(about, t!("email-show-your-tickets"), "/my/tickets");
+            .leads_in(about, t!("email-show-your-tickets"), "/my/tickets", Opens::All);
     mailer.send_with_tickets(user, content, &tickets, None).await
 }

@@ -101,7 +101,7 @@ async fn hand_over(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Re
         EmailContent::new(RECEIVED, about, t!("email-your-tickets-event", event = purchase.event), t!(RECIPIENT))
             .says(t!("email-accepted-tickets-show-code", count = tickets.len()))
             .lists(purchase)
-            .leads_in(about, t!("email-show-your-tickets"), &page(*first));
+            .leads_in(about, t!("email-show-your-tickets"), &page(*first), Opens::tickets(&tickets));
     mailer.send_with_tickets(recipient, to_recipient, &tickets, None).await
 }
 
@@ -113,7 +113,7 @@ async fn accepted(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Res
             .says(t!("email-link-used-accept-tickets", count = tickets.len()))
             .says(t!("email-new-holder-code-their"))
             .lists(purchase)
-            .leads_in(about, t!("email-show-your-other-tickets"), "/my/tickets");
+            .leads_in(about, t!("email-show-your-other-tickets"), "/my/tickets", Opens::tickets(&tickets));
     mailer.send(transfer.sender_id, &to_sender).await
 }
 
@@ -129,7 +129,7 @@ async fn expired(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Resu
     )
     .says(t!("email-link-expired-still-hold", count = kept.len()))
     .lists(purchase)
-    .leads_in(about, t!("email-show-your-tickets"), &page(*first));
+    .leads_in(about, t!("email-show-your-tickets"), &page(*first), Opens::tickets(&kept));
     mailer.send(transfer.sender_id, &content).await
 }
 
@@ -142,7 +142,7 @@ async fn voided(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Resul
             .says(t!("email-person-who-bought-ticket"))
             .says(t!("email-code-no-longer-works"))
             .lists(purchase)
-            .leads_in(about, t!("email-show-your-other-tickets"), "/my/tickets");
+            .leads(t!("email-show-your-other-tickets"), format!("{}/my/tickets", about.site));
     mailer.send(holder, &content).await
 }
 
@@ -154,7 +154,12 @@ async fn listed(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<()
             .says(t!("email-when-sells-refunded-card", price))
             .says(t!("email-code-does-not-work"))
             .lists(purchase)
-            .leads_in(about, t!("email-show-the-listing"), &format!("{}/resell", page(resale.ticket_id)));
+            .leads_in(
+                about,
+                t!("email-show-the-listing"),
+                &format!("{}/resell", page(resale.ticket_id)),
+                Opens::order(resale.order_id),
+            );
     mailer.send(resale.user_id, &content).await
 }
 
@@ -166,7 +171,7 @@ async fn sold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), 
         .says(t!("email-refunding-card-paid", refund))
         .says(t!("email-buyer-code-their-own"))
         .lists(purchase)
-        .leads_in(about, t!("email-show-the-order"), &format!("/orders/{}", resale.order_id));
+        .leads_to_order(about, t!("email-show-the-order"), resale.order_id);
     mailer.send(resale.user_id, &content).await
 }
 
@@ -189,7 +194,7 @@ async fn unsold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<()
         .says(why)
         .says(if is_used { t!("email-nothing-is-refunded") } else { t!("email-ticket-still-yours-code") })
         .lists(purchase)
-        .leads_in(about, t!("email-show-your-ticket"), &page(resale.ticket_id));
+        .leads_in(about, t!("email-show-your-ticket"), &page(resale.ticket_id), Opens::order(resale.order_id));
     mailer.send(resale.user_id, &content).await
 }
 

@@ -118,7 +118,11 @@ impl Api for Routes {
         let call = format!("{} {}", request.method(), request.uri().path());
         self.1.lock().unwrap().push(call.clone());
         assert!(request.headers().contains_key("authorization"), "a service says who it is");
-        let (status, body) = self.0.lock().unwrap().get(&call).cloned().unwrap_or((404, json!({ "errors": [] })));
+        let (status, mut body) = self.0.lock().unwrap().get(&call).cloned().unwrap_or((404, json!({ "errors": [] })));
+        // A node signs into a guest's link what the service has named (`contact` in the API's `directory.rs`).
+        if let (Some(Value::String(link)), Some(query)) = (body.get_mut("guestLink"), request.uri().query()) {
+            link.push_str(&query.replace('=', "-"));
+        }
         // Only a restored cluster is asked about its events.
         let lineage = self.0.lock().unwrap().contains_key("GET /api/services/event-lineage");
         let response = http::Response::builder()

@@ -23,9 +23,24 @@ async fn a_guest_gets_their_codes_and_a_link_five_times_a_day() {
     let routes = routes_of_guest();
     only(&sent(&routes, &[requested(1)]).await, "tickets-resent", &["/auth/guest?token", "%2Forders"]);
     holds(&routes, buyer());
-    let parts = ["/auth/guest?token", "%2Fmy%2Ftickets", "application/pdf"];
+    let parts = ["/auth/guest?token", "about-all&", "%2Fmy%2Ftickets", "application/pdf"];
     only(&sent(&routes, &[requested(1)]).await, "tickets-resent", &parts);
     assert_eq!(sent(&routes, &Vec::from_iter((1..8).map(requested))).await.names().len(), 5);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_accounts_link_begins_with_the_shops_url_unless_the_service_has_its_own() {
+    let routes = Routes::with_buyer("Floor");
+    routes.set("GET /api/branding", 200, json!({"name": "Shop", "publicUrl": "https://shop.example"}));
+    for (follows_shop, site) in [(true, "https://shop.example"), (false, "https://tickets.example.org")] {
+        let (emails, broker) = (SentEmails::default(), Running::new_broker().await);
+        let configure = |service: Notifications| service.follows_shop_url(follows_shop);
+        let mut running =
+            Running::configured(broker, &routes, Arc::new(emails.clone()), SentLog::memory(9), false, configure);
+        running.publish(&confirmed()).await;
+        running.has_handled_all().await;
+        only(&emails, "confirmed", &[&format!("{site}/orders/{}", order())]);
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -46,7 +46,8 @@ pub(super) async fn sent(routes: &Routes, events: &[Event]) -> SentEmails {
 pub(super) fn only(emails: &SentEmails, template: &str, parts: &[&str]) {
     let texts = emails.texts(template);
     assert_eq!(texts.len(), 1, "{template} among {:?}", emails.names());
-    parts.iter().for_each(|part| assert!(texts[0].contains(part), "no {part:?} in {}", texts[0]));
+    let text = texts[0].replace("=\r\n", "");
+    parts.iter().for_each(|part| assert!(text.contains(part), "no {part:?} in {text}"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -77,7 +78,13 @@ async fn a_guest_who_accepts_gets_the_ticket_and_a_link_back_and_hears_if_it_is_
     only(
         &emails,
         "transfer-received",
-        &["friend@example.org", "/auth/guest?token", "%2Fmy%2Ftickets%2F", "application/pdf"],
+        &[
+            "friend@example.org",
+            "/auth/guest?token",
+            &format!("about-{}&", ticket()),
+            "%2Fmy%2Ftickets%2F",
+            "application/pdf",
+        ],
     );
     only(&emails, "transfer-accepted", &["buyer@example.org", "Yours no longer works"]);
     only(&emails, "transfer-voided", &["friend@example.org", "Its code no longer works"]);

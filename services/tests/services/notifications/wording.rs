@@ -110,6 +110,6 @@ async fn a_guest_gets_the_link_that_opens_their_order() {
     running.has_handled_all().await;
     let texts = post.texts("");
     assert_eq!(texts.len(), 1, "nothing is sent before the guest has given an address");
-    let wanted = format!("Show your tickets: {link}&next=%2Forders%2F{}", order());
+    let wanted = format!("Show your tickets: {link}about-{0}&next=%2Forders%2F{0}", order());
     assert!(texts[0].replace("=3D", "=").contains(&wanted), "{}", texts[0]);
 }

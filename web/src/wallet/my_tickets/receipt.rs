@@ -5,9 +5,11 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::refunds::RefundView;
+use holdfast_api::model::whole_order::OrderEmail;
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_language::t;
 
+use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::own_order::own_order;
 use crate::ui::chrome::{Chrome, ok};
@@ -40,7 +42,7 @@ impl ReceiptPage {
 
 /// `GET /orders/{id}/receipt`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    let buyer = visit.buyer()?.email.clone();
+    visit.buyer()?;
     let documents = super::documents::read(&visit, &id).await?;
     let order = own_order(&visit, &id).await?;
     let sales = documents.iter().filter(|document| document.cause.is_none());
@@ -51,6 +53,8 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     if !order.is_complete() && !order.is_refunded() || order.is_voided() {
         return Err(PageError::no_page());
     }
+    let address = read_or_stale(&visit.api, &format!("/api/orders/{}/email", encoded(&id)), &[]).await?;
+    let buyer = address.json::<OrderEmail>()?.email;
     let (sellers, shop) = (sellers(&visit, &order).await?, visit.brand.name.clone());
     ok(&ReceiptPage { chrome: Chrome::new(&visit, "orders"), order, sellers, buyer, shop })
 }

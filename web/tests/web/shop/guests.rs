@@ -23,8 +23,18 @@ async fn mailer() -> Client {
 
 /// Returns the path of the link that the email about a guest's order has.
 async fn emailed_link(order: &str) -> String {
+    link_about(order, order.trim_start_matches("/orders/")).await
+}
+
+/// Uses "Find my tickets" for the address of an order, and returns the path of its link.
+async fn found_link(order: &str, email: &str) -> String {
+    Browser::new().submit("/auth/find", "/auth/find", &[("email", email)]).await.is(200);
+    link_about(order, "all").await
+}
+
+async fn link_about(order: &str, about: &str) -> String {
     let order = Client::operator().await.get(&format!("/api/operator{order}")).await.is(200).body;
-    let path = format!("/api/services/users/{}/contact", order["userId"].as_str().unwrap());
+    let path = format!("/api/services/users/{}/contact?about={about}", order["userId"].as_str().unwrap());
     let contact = mailer().await.get(&path).await.is(200).body;
     format!("/auth/{}", contact["guestLink"].as_str().unwrap().split_once("/auth/").unwrap().1)
 }
@@ -44,7 +54,7 @@ async fn a_guest_pays_with_an_address_and_later_makes_an_account() {
     assert_eq!(guest.get("/sell").await.is(303).location, "/auth/signin?next=%2Fsell");
     guest.get("/auth/signin").await.is(200).has("What you ordered as a guest");
     let password = [("password", PASSWORD)];
-    guest.submit("/auth/claim", "/auth/claim", &password).await.is(403).has("Open the link in the email");
+    guest.submit("/auth/claim", "/auth/claim", &password).await.is(403).has("emails you that link");
 
     let phone = Browser::new();
     phone.submit("/auth/guest?token=forged", "/auth/guest", &[]).await.is(400).has("role=\"alert\"");
@@ -52,6 +62,9 @@ async fn a_guest_pays_with_an_address_and_later_makes_an_account() {
     assert_eq!(phone.submit(&format!("{link}&next={order}"), "/auth/guest", &[]).await.is(303).location, order);
     let orders = phone.submit(&format!("{link}&next=//evil.example"), "/auth/guest", &[]).await.is(303).location;
     phone.get(&orders).await.is(200).has(&order).has("href=\"/auth/claim\"");
+    phone.get(&order).await.is(200).has("The tickets are yours").has(&email).has_not("Wrong address?");
+    assert_eq!(phone.get("/auth/claim").await.is(303).location, "/auth/find");
+    phone.submit(&found_link(&order, &email).await, "/auth/guest", &[]).await.is(303);
     phone.submit("/auth/claim", "/auth/claim", &password).await.is(303);
     let desk = Browser::new();
     desk.submit("/auth/signin", "/auth/signin", &[("email", &email), ("password", PASSWORD)]).await.is(303);
@@ -91,6 +104,27 @@ async fn bought_as(guest: &Browser, email: &str) -> String {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_forwarded_link_opens_no_other_order_whatever_page_it_names() {
+    let (guest, email, friend) = (Browser::new(), new_email(), Browser::new());
+    let (first, second) = (bought_as(&guest, &email).await, bought_as(&guest, &email).await);
+    friend.submit(&format!("{}&next={second}", emailed_link(&first).await), "/auth/guest", &[]).await.is(303);
+    friend.get(&second).await.is(403).has_not(&email);
+    friend.get("/orders").await.is(200).has(&first).has_not(&second);
+    for page in [
+        format!("{first}/receipt"),
+        format!("{}/tickets.pdf", first.replace("/orders", "/my/tickets")),
+        "/my/tickets".into(),
+    ] {
+        friend.get(&page).await.is(200);
+    }
+
+    let unpaid = guest.hold(&page(&Show::standing(SHARED_URL, 20, 10).await), "best").await;
+    friend.submit(&emailed_link(&unpaid).await, "/auth/guest", &[]).await.is(303);
+    friend.submit(&unpaid, &format!("{unpaid}/pay"), &[("token", "tok_visa")]).await.is(303);
+    guest.get(&unpaid).await.is(200).has("The tickets are yours");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_guest_sees_a_mistyped_address_and_corrects_it() {
     let (guest, typo, right) = (Browser::new(), new_email(), new_email());
     let order = bought_as(&guest, &typo).await;
@@ -102,8 +136,8 @@ async fn a_guest_sees_a_mistyped_address_and_corrects_it() {
     guest.get(&corrected).await.is(200).has("on their way").has(&format!("{right}</strong>")).has_not(&typo);
     Browser::new().submit(&old_link, "/auth/guest", &[]).await.is(400).has("Get a new link");
 
-    guest.submit("/auth/erase", "/auth/erase", &[]).await.is(403).has("Open the link in the email");
-    guest.submit(&emailed_link(&order).await, "/auth/guest", &[]).await.is(303);
+    guest.submit("/auth/erase", "/auth/erase", &[]).await.is(403).has("emails you that link");
+    guest.submit(&found_link(&order, &right).await, "/auth/guest", &[]).await.is(303);
     let erased = guest.submit("/auth/erase", "/auth/erase", &[]).await.is(303).location;
     guest.get(&erased).await.is(200).has("Your address is erased");
 }

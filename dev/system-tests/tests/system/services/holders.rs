@@ -2,7 +2,7 @@
 
 use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::shows::{STANDING, id_of, post};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::{Shop, agree, until};
 
@@ -76,5 +76,5 @@ async fn the_tickets_reach_a_corrected_address_with_a_link_that_opens_them() {
     shop.people.as_operator(correct).await.expect(200, "the correction").expect("corrected");
     let second = email_to("fan@shop.example").await;
     assert_eq!(second.matches("Content-Type: image/png").count(), 2, "{second}");
-    assert_eq!((open(&first).await.status, &open(&second).await.body["id"]), (400, &Value::from(user)));
+    assert_eq!((open(&first).await.status, open(&second).await.status), (400, 200));
 }

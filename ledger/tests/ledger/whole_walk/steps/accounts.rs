@@ -4,6 +4,7 @@ use holdfast_ledger::command::Actor;
 use holdfast_ledger::command::Command::*;
 use holdfast_ledger::entities::{ApiVersion, OrderStatus, Purpose, Request, Roles, Scopes, User};
 use holdfast_ledger::id::{ApiKeyId, RequestId, UserId};
+use holdfast_ledger::query;
 use holdfast_ledger::storage::tables::Table;
 
 use super::super::plan::{Sent, Topic, opening, step};
@@ -58,6 +59,13 @@ pub const GUESTS: Topic = Topic {
             Some((w.actor(row.user)?, SetOrderEmail { order, email: w.email(), tagged: none() }))
         }),
         step("ResumeGuest", 3, resume_guest),
+        step("OpenOrders", 2, |w| {
+            let (order, row) = w.order(|it| query::user(&w.state, it.user).unwrap().is_some_and(|it| is_guest(&it)))?;
+            let visitor = w.person(|_, it| is_guest(it)).and_then(|(actor, _)| w.maybe(actor));
+            let command =
+                OpenOrders { email: w.email_of(row.user)?, orders: vec![order], agent: none(), tagged: none() };
+            Some((visitor.unwrap_or(Actor::Anonymous), command))
+        }),
         step("ClaimGuest", 2, |w| {
             let (guest, _) = w.person(|_, it| it.guest.is_some_and(|guest| guest.proven.is_some()))?;
             Some((guest, ClaimGuest { password_hash: w.maybe("hash".into()) }))
