@@ -4,7 +4,7 @@
 //! with the number of addresses, and nobody can target another client's slot. In return, clients whose hashes share a
 //! slot share its budget. Each service has a separate budget, so that neither many clients behind one address nor one
 //! service can use up another's. Loopback is not limited by default, because demos, imports and benchmarks use it. Only
-//! guesses are counted there.
+//! guesses are counted there, and requests that a proxy has forwarded.
 
 use std::hash::{BuildHasher, Hash, RandomState};
 use std::net::IpAddr;

@@ -5,7 +5,7 @@
 //! peer, so the client is the last address in the list that is not a trusted proxy.
 
 use std::fmt;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::str::FromStr;
 
 use http::header::FORWARDED;
@@ -16,11 +16,15 @@ use crate::app::once_a_minute::OnceAMinute;
 
 pub const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
 const FORWARDED_HOST: HeaderName = HeaderName::from_static("x-forwarded-host");
+const FORWARDED_PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto");
+const REAL_IP: HeaderName = HeaderName::from_static("x-real-ip");
 /// Maximum number of addresses in one header that are read.
 const HOPS_MAX: usize = 32;
 /// Stands for all visitors whose address a trusted proxy does not forward unambiguously, so that they share one budget.
 /// The proxy's own address would exempt them from all limits if the proxy is on this machine.
 const UNNAMED: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
+/// Stands for all visitors behind a proxy on this machine that is not trusted, for the same reason.
+const BEHIND_LOCAL_PROXY: IpAddr = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
 
 /// Rate-limits the log line about a limit that many clients share.
 static SHARED_LIMIT: OnceAMinute = OnceAMinute::new();
@@ -57,7 +61,8 @@ impl TrustedProxies {
     /// Returns the visitor's address for a request that came from `peer`.
     pub fn visitor(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
         if !self.contains(peer) {
-            return peer;
+            let is_local_proxy = peer.to_canonical().is_loopback() && is_forwarded(headers);
+            return if is_local_proxy { BEHIND_LOCAL_PROXY } else { peer };
         }
         let standard = headers.contains_key(FORWARDED).then(|| self.last_unknown(forwarded(headers)));
         let usual = headers.contains_key(FORWARDED_FOR).then(|| self.last_unknown(forwarded_for(headers)));
@@ -92,6 +97,7 @@ impl TrustedProxies {
                      make the proxy write X-Forwarded-For, and strip any Forwarded header that it does not write itself"
                 );
             } else {
+                let peer = if peer == BEHIND_LOCAL_PROXY { Ipv4Addr::LOCALHOST.into() } else { peer };
                 tracing::warn!(
                     %peer,
                     "an address that forwards requests has reached a rate limit; if it is your proxy, \
@@ -126,7 +132,7 @@ impl TrustedProxies {
 
 /// Returns whether a proxy has forwarded this request, as far as its headers show.
 fn is_forwarded(headers: &HeaderMap) -> bool {
-    headers.contains_key(FORWARDED) || headers.contains_key(FORWARDED_FOR)
+    [FORWARDED, FORWARDED_FOR, FORWARDED_HOST, FORWARDED_PROTO, REAL_IP].iter().any(|name| headers.contains_key(name))
 }
 
 fn texts(headers: &HeaderMap, name: HeaderName) -> impl DoubleEndedIterator<Item = &str> {

@@ -62,6 +62,21 @@ async fn nobody_else_names_a_visitor() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn visitors_behind_an_unlisted_proxy_on_this_machine_share_a_budget() {
+    let rate_limits = RateLimits { credentials: Quota { requests: 2, window_s: 3_600 }, ..RateLimits::default() };
+    let url = World::shared().await.with(Settings { rate_limits, ..settings() });
+    for (header, value, status) in [
+        ("x-forwarded-for", "198.51.100.7", 201),
+        ("forwarded", "for=198.51.100.8", 201),
+        ("x-forwarded-for", "127.0.0.1", 429),
+        ("x-real-ip", "198.51.100.9", 429),
+    ] {
+        Client::anonymous(&url).with(header, value).post("/api/users/guest", json!({})).await.is(status);
+    }
+    Client::anonymous(&url).post("/api/users/guest", json!({})).await.is(201);
+}
+
+#[tokio::test(start_paused = true)]
 async fn passwords_are_not_guessed_through_a_proxy_on_this_machine() {
     let email = new_email();
     nobody().post("/api/users/signup", json!({ "email": email, "password": PASSWORD })).await.is(201);
