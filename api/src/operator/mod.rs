@@ -76,6 +76,7 @@ pub fn routes() -> ApiRoutes {
         .takes_if_match()
         .route(routes!(users::set_roles), Need::SignIn, Load::Exempt)
         .takes_if_match()
+        .errors(&["password_too_short"])
         .route(routes!(users::correct_email), Need::SignIn, Load::Exempt)
         .takes_if_match()
         .errors(&["email_in_use"])

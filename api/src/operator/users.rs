@@ -193,6 +193,9 @@ pub async fn set_roles(
     }
     let has = |name: &str| roles.iter().any(|role| role == name);
     let [seller, operator_read, operator_admin] = ROLES.map(has);
+    if operator_read || operator_admin {
+        crate::routes::users::operator_passwords::check_stored(&app, user, "roles").await?;
+    }
     let roles = Roles { seller, operator_read, operator_admin };
     act(&app, operator, &headers, user, Command::SetRoles { user, roles }).await
 }

@@ -193,6 +193,18 @@ async fn a_mailed_link_sets_another_password_once() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_reset_gives_an_operator_no_short_password() {
+    let (_, user, _) = somebody().await;
+    let roles = holdfast_ledger::entities::Roles { operator_read: true, ..Default::default() };
+    World::shared().await.as_system(Command::SetRoles { user, roles }).await;
+    let token = mailed("reset", user, request(Command::RequestReset { user }).await);
+    let reset =
+        async |password| nobody().post("/api/users/reset/confirm", json!({"token": token, "password": password})).await;
+    assert_eq!(reset("eleven char").await.is(400).code(), "password_too_short");
+    reset("twelve chars").await.is(200);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_reset_that_was_mailed_before_a_ban_is_of_no_use() {
     let (_, user, _) = somebody().await;
     let token = mailed("reset", user, request(Command::RequestReset { user }).await);

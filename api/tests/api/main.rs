@@ -33,6 +33,7 @@ mod member_problems;
 mod old_cluster;
 mod openapi;
 mod operator_accounts;
+mod operator_passwords;
 mod operators;
 mod orders;
 mod organiser_feed;

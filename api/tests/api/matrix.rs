@@ -345,7 +345,7 @@ impl Things {
             ("PUT", "/api/users/me/workplace") => json!({ "organiserId": caller.id }),
             ("PUT", "/api/users/me/emails") => json!({"dailySalesSummary": true}),
             ("PUT", "/api/users/me/email") => json!({"email": new_email(), "password": PASSWORD}),
-            ("PUT", "/api/users/me/password") => json!({"password": PASSWORD, "newPassword": "tr0ub4dor"}),
+            ("PUT", "/api/users/me/password") => json!({"password": PASSWORD, "newPassword": "tr0ub4dor and more"}),
             ("DELETE", "/api/users/me") => password,
             ("POST", "/api/users/me/keys") => json!({"name": "Box office", "scopes": ["read"]}),
             ("PUT", "/api/operator/users/{id}/email") => json!({"email": new_email()}),

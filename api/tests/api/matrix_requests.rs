@@ -16,7 +16,8 @@ use crate::matrix::{Cast, For, Route, Things, routes};
 /// Strings that have a form, such as an address or a time, or that name something in the ledger. Any other string of
 /// which a handler rejects some values must be an enumeration.
 const FORMS: &str = "after categoryId colour contactEmail corsOrigins country currency cursor email endsFrom feePercent \
-    from helpAddress iban importId language languages legalNoticeUrl maxPrice methods min-index minPrice password privacyUrl publicUrl questionId \
+    from helpAddress iban importId language languages legalNoticeUrl maxPrice methods min-index minPrice newPassword password \
+    privacyUrl publicUrl questionId \
     receipt returnUrl rows sampleBarcode seller since startsAt stripePublishableKey taxRate termsUrl text timeZone to token until url";
 /// Members that only some requests of a route need: those without an alternative, those of an account and not of a
 /// guest, and the first change of a profile or a bank account.

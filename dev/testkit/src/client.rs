@@ -15,7 +15,7 @@ use crate::{network, read_until};
 
 /// Some id that nothing has.
 pub const NO_SUCH_ID: &str = "fffe00000000000000000000";
-pub const PASSWORD: &str = "passw0rd";
+pub const PASSWORD: &str = "long passw0rd";
 
 /// Returns a client of the shared node without a session.
 pub fn nobody() -> Client {

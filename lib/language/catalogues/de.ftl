@@ -1694,6 +1694,7 @@ error-account_too_new = Ihr Konto wurde für diesen Verkauf zu spät erstellt.
 error-banned = Dieses Konto ist gesperrt.
 error-invalid_credentials = E-Mail-Adresse oder Passwort ist falsch.
 error-wrong_password = Das Passwort ist falsch.
+error-password_too_short = Betreiber brauchen ein Passwort mit mindestens 12 Zeichen.
 error-email_required = Geben Sie Ihre E-Mail-Adresse ein.
 error-email_not_proven = Öffnen Sie zuerst einen neuen Link aus „Meine Tickets finden“.
 error-link_invalid = Dieser Link ist unvollständig, verbraucht oder abgelaufen.

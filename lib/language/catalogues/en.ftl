@@ -1687,6 +1687,7 @@ error-account_too_new = Your account was created too late for this sale.
 error-banned = This account is banned.
 error-invalid_credentials = The email address or the password is wrong.
 error-wrong_password = The password is wrong.
+error-password_too_short = An operator needs a password of at least 12 characters.
 error-email_required = Enter your email address.
 error-email_not_proven = Open a new link from “Find my tickets” first.
 error-link_invalid = This link is incomplete, used or expired.

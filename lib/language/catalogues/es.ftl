@@ -1698,6 +1698,7 @@ error-account_too_new = Tu cuenta se creó demasiado tarde para esta venta.
 error-banned = Esta cuenta está bloqueada.
 error-invalid_credentials = El correo o la contraseña son incorrectos.
 error-wrong_password = La contraseña es incorrecta.
+error-password_too_short = Un operador necesita una contraseña de al menos 12 caracteres.
 error-email_required = Escribe tu correo.
 error-email_not_proven = Abre primero un enlace nuevo de «Buscar mis entradas».
 error-link_invalid = Este enlace está incompleto, usado o caducado.

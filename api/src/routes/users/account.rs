@@ -185,6 +185,7 @@ pub async fn change_password(
             return Err(if is_superseded { ApiError::not_signed_in() } else { wrong_password() });
         }
     }
+    super::operator_passwords::check_new(&app, caller.signed_in.user, &chosen, "newPassword").await?;
     let command = Command::ChangePassword { password_hash: app.passwords.hash(chosen.clone()).await?.into() };
     precondition::check(&app, &caller, &headers, key.as_ref(), &command).await?;
     let done = app.propose(caller.actor(), key, command).await??;

@@ -12,6 +12,7 @@ use utoipa::ToSchema;
 use super::account::{account_of, account_response};
 use super::credentials::{session_of, with_session};
 use super::guesses::AttemptOwner;
+use super::operator_passwords;
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, RefusedCommand};
 use crate::extract::body::JsonBody;
@@ -68,6 +69,7 @@ pub async fn claim_operator(
         errors.settle(token)?
     };
     AttemptOwner::Session(caller.signed_in.user).count(&app, "operator token")?;
+    operator_passwords::check_stored(&app, caller.signed_in.user, "token").await?;
     let command = Command::ClaimOperator { token_hash: hash_of(&token).into() };
     match precondition::propose(&app, &caller, &headers, command).await? {
         Ok(done) => {

@@ -130,6 +130,7 @@ pub async fn reset(State(app): State<App>, headers: HeaderMap, body: JsonBody) -
     let link: Option<Link> = session::read_token(&app, Purpose::Reset, &token).await?;
     let Link { sub: user, request } = link.ok_or_else(bad_link)?;
     precondition::check_account(&app, &headers, user).await?;
+    super::operator_passwords::check_new(&app, user, &password, "password").await?;
     let password_hash = app.passwords.hash(password).await?.into();
     let command = Command::ResetPassword { user, request, password_hash };
     used(app.propose(Actor::Anonymous, None, command).await?)

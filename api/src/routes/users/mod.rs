@@ -17,6 +17,7 @@ mod guest_links;
 mod guest_orders;
 mod guests;
 mod keys;
+pub(crate) mod operator_passwords;
 mod public_keys;
 mod retry;
 mod sessions;
@@ -72,7 +73,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["email_in_use too_many_requests wrong_password"])
         .route(routes!(account::change_password), Need::SignIn, Load::Exempt)
         .takes_if_match()
-        .errors(&["wrong_password"])
+        .errors(&["password_too_short wrong_password"])
         .route(routes!(sessions::list), Need::SignIn, Load::Exempt)
         .route(routes!(sessions::revoke_all), Need::SignIn, Load::Exempt)
         .route(routes!(sessions::revoke), Need::SignIn, Load::Exempt)
@@ -89,7 +90,7 @@ pub fn routes() -> ApiRoutes {
         .takes_credentials()
         .route(routes!(email_links::reset), Need::SignIn, Load::Exempt)
         .takes_if_match()
-        .errors(&["link_invalid"])
+        .errors(&["link_invalid password_too_short"])
         .takes_credentials()
         .route(routes!(email_links::ask_for_verification), Need::SignIn, Load::Exempt)
         .takes_if_match()
@@ -99,7 +100,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["link_invalid sign_in_to_confirm"])
         .route(routes!(claim::claim_operator), Need::SignIn, Load::Exempt)
         .takes_if_match()
-        .errors(&["bootstrap_claimed bootstrap_refused"])
+        .errors(&["bootstrap_claimed bootstrap_refused password_too_short"])
         .route(routes!(public_keys::of_sessions), Need::SignIn, Load::Exempt)
         .route(routes!(public_keys::of_tickets), Need::SignIn, Load::Exempt)
 }

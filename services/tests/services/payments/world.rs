@@ -119,7 +119,7 @@ impl World {
         let account = operator.get("/api/users/currentuser").await["currentUser"].clone();
         let user = account["id"].as_str().unwrap().parse().unwrap();
         self.as_system(Command::SetRoles { user, roles: Roles { operator_admin: true, ..Roles::default() } }).await;
-        let login = json!({ "email": account["email"], "password": "passw0rd" });
+        let login = json!({ "email": account["email"], "password": holdfast_testkit::client::PASSWORD });
         operator.send("POST", "/api/users/signin", Some(login)).await.is(200);
         operator
     }

@@ -27,7 +27,7 @@ impl RestorableNode {
         let dir = TestDir::new();
         let cluster = cluster(&dir.path().join("lost"), 1).await;
         let client = Client::new(&cluster.urls(), WAIT).expect("a client");
-        let seller = client.account("seller@test.example", "password", 0).await.expect("an account");
+        let seller = client.account("seller@test.example", "long password", 0).await.expect("an account");
         RestorableNode { cluster, client, seller, dir }
     }
 

@@ -22,7 +22,7 @@ async fn generated_requests_get_the_described_responses() {
     let dir = TestDir::new();
     let node = cluster(dir.path(), 1).await;
     let (url, client) = (node.urls().remove(0), Client::new(&node.urls(), WAIT).expect("a client"));
-    let operator = client.account("operator@test.example", "password", 0).await.expect("an account");
+    let operator = client.account("operator@test.example", "long password", 0).await.expect("an account");
     let claim = json!({ "token": node.operator_token().await.expect("the token") });
     let show = json!({"name": "Hamlet", "venue": "Globe", "timeZone": "UTC", "startsAt": "2099-01-01T19:00Z", "currency": "GBP"});
     let ticket = json!({"title": "Seat", "price": 20, "eventName": "Lear", "startsAt": "2099-01-02T19:00:00Z"});

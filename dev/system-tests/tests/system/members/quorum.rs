@@ -100,7 +100,7 @@ async fn the_first_operators_token_is_given_until_it_was_used() {
     let given = done(&cluster, 0, &["claim-token"])["token"].as_str().expect("a token").to_string();
     assert_ne!(given, printed);
     let client = Client::new(&cluster.urls(), WAIT).expect("a client");
-    let account = client.account("first@operator.example", "password", 0).await.expect("an account");
+    let account = client.account("first@operator.example", "long password", 0).await.expect("an account");
     let claim = async |token: &str| {
         let ask = ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(&account);
         client.send(ask).await.expect("a response").status
@@ -110,7 +110,7 @@ async fn the_first_operators_token_is_given_until_it_was_used() {
     refused(&cluster, 0, &["claim-token"], "refused");
 
     let forced = done(&cluster, 0, &["claim-token", "--force"]);
-    let successor = client.account("second@operator.example", "password", 1).await.expect("an account");
+    let successor = client.account("second@operator.example", "long password", 1).await.expect("an account");
     let request = ApiRequest::post("/api/users/claim-operator", json!({ "token": forced["token"] })).by(&successor);
     assert_eq!(client.send(request).await.expect("a response").status, 200);
 }

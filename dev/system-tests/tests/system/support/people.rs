@@ -12,7 +12,7 @@ use tokio::task::JoinHandle;
 use super::{TIMEOUT, WAIT, http, stand_in};
 
 pub const PAYOUT_ACCOUNT: &str = "/api/sales/payout-account";
-pub const PASSWORD: &str = "password";
+pub const PASSWORD: &str = "long password";
 const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 /// The price of each ticket, in the main unit and in minor ones.
 const PRICE: &str = "20.00";
