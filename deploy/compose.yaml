@@ -69,7 +69,7 @@ services:
   # Both services keep restarting until they have their keys.
   payments:
     <<: *built
-    command: [payments, --key=/keys/payments-key]
+    command: [payments, --key=/keys/payments-key, --provider=sandbox]
     environment: *service
     volumes: ["keys:/keys"]
   notifications:

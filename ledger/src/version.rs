@@ -321,6 +321,8 @@ features! {
     WithheldNews = 12,
     /// The link in an email about an order opens only that order. Sessions that older links have begun end.
     OrderLinks = 12,
+    /// A new shop requires approved sellers once it is live, unless its operator has chosen.
+    LiveSellers = 12,
 }
 
 impl Feature {

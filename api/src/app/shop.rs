@@ -20,6 +20,8 @@ pub(super) const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 pub struct Shop {
     /// The URL at which browsers reach this cluster, without a slash at its end. With `https`, cookies are `Secure`.
     pub public_url: String,
+    /// `false`: `public_url` is only the node's own address.
+    pub(super) has_public_url: bool,
     /// Origins of other sites whose scripts may use the API with the caller's cookie, such as `https://shop.example`.
     pub cors_origins: Vec<String>,
     /// An email address, or the `https://` URL of a page, where buyers reach a person.
@@ -39,6 +41,7 @@ impl Shop {
         let value = |setting| applied.get(setting);
         Shop {
             public_url: value(ShopSetting::PublicUrl).unwrap_or(&settings.own_url).trim_end_matches('/').into(),
+            has_public_url: value(ShopSetting::PublicUrl).is_some(),
             cors_origins: applied.cors_origins(),
             help_address: value(ShopSetting::HelpAddress).map(Into::into),
             terms_url: value(ShopSetting::TermsUrl).map(Into::into),

@@ -111,7 +111,7 @@ const API_CODES: &[(&str, &str)] = &[
     ("payment_declined", "The provider declined the card; see `declineCode`"),
     ("no_payment_request", "The order does not wait for a bank transfer"),
     ("password_too_short", "An account with an operator's role needs a password of at least 12 characters"),
-    ("payments_off", "The node runs with `--payments none`"),
+    ("payments_off", "The node runs with `--payments none`, or the shop is not local and has no provider"),
     ("price_not_charged", "Cards cannot be charged this fraction of the currency"),
     ("payout_account_pending", "The payments service has not got the link yet; retry"),
     ("payout_account_refused", "The provider has not created the account or its link"),

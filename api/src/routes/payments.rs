@@ -225,7 +225,7 @@ pub async fn pay(
         Some(order) => free_order(&app, &caller, order, body.token.is_some()).await?,
         None => None,
     };
-    if free.is_none() && !app.settings.takes_payments {
+    if free.is_none() && !app.takes_payments() {
         return Err(ApiError::conflict("payments_off", "This shop takes no payments"));
     }
     let token = if free.is_some() { None } else { token(body.token, &mut field_errors) };

@@ -19,6 +19,7 @@ mod progress;
 mod restores;
 mod sales_summaries;
 mod sellers;
+pub mod stage;
 mod transfers;
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
@@ -40,6 +41,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(instances::attend), Need::SignIn, Load::Exempt)
         .route(routes!(problems::problems_to_email), Need::SignIn, Load::Exempt)
         .route(routes!(problems::report_failures), Need::SignIn, Load::Exempt)
+        .route(routes!(stage::exchange_stage), Need::SignIn, Load::Exempt)
         .route(routes!(lost_charges::list), Need::SignIn, Load::Exempt)
         .route(routes!(lost_charges::record), Need::SignIn, Load::Exempt)
         .route(routes!(lost_charges::record_refunded), Need::SignIn, Load::Exempt)

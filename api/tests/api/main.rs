@@ -52,6 +52,7 @@ mod search;
 mod shop_settings;
 mod shows;
 mod signed_tickets;
+mod stage;
 mod tickets;
 mod tokens;
 mod transfers;

@@ -304,6 +304,7 @@ impl Things {
             ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),
             ("POST", "/api/services/lost-charges/{key}/report") => json!({"refunds": []}),
             ("POST", "/api/services/progress") => json!({"lineage": 0, "consumers": []}),
+            ("POST", "/api/services/stage") => json!({"hasLiveKey": false}),
             ("POST", "/api/services/problems") => json!({"failing": []}),
             ("POST", "/api/services/instances") => json!({"id": 1, "ttlMs": 3_000}),
             ("POST", "/api/services/lost-charges") => {

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_api::{App, Settings};
-use holdfast_ledger::command::{Command, Service};
+use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Provider;
 use holdfast_ledger::entities::ShopSetting::{PublishableKey, TermsUrl};
-use holdfast_ledger::version::{Feature, Versions};
+use holdfast_ledger::version::Feature;
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::{Node, Options, ProblemKind, Start};
 use holdfast_testkit::client::Client;
@@ -73,49 +73,6 @@ async fn a_live_shop_without_a_live_card_form_is_a_problem() {
     assert_eq!(other.shop().card_form.as_ref().map(|form| form.key()), Some("pk_live_1"));
     let flagged = world::app(&world.node, with_flags([(PublishableKey, "pk_live_2")]));
     assert_eq!(flagged.shop().card_form.as_ref().map(|form| form.key()), Some("pk_live_2"));
-}
-
-/// Returns a shop with a show, a server with these settings, and no payments service.
-async fn with_show(settings: Settings) -> (World, Show) {
-    let node = node::start(node::options(Versions::SHIPPED.max)).await;
-    let url = network::serve(start(&node, settings));
-    let world = World { node, sandbox: Default::default(), url };
-    let show = Show::standing(&world.url, 20, 9).await;
-    (world, show)
-}
-
-#[tokio::test(start_paused = true)]
-async fn test_cards_are_a_problem_from_the_first_external_order_unless_they_are_chosen_or_off() {
-    let chosen = Settings { is_sandbox_chosen: true, ..settings() };
-    let off = Settings { takes_payments: false, ..settings() };
-    for (settings, is_problem) in [(settings(), true), (chosen, false), (off, false)] {
-        let (world, mut show) = with_show(settings).await;
-        show.send("POST", "/issue", json!({"quantity": 1, "method": "cash"})).await.is(201);
-        assert_eq!(problem(&world.node).await, None);
-        show.send("POST", "/issue", json!({"quantity": 1, "method": "external"})).await.is(201);
-        let message = problem(&world.node).await;
-        assert_eq!(message.is_some_and(|it| it.contains("--payments none")), is_problem);
-    }
-}
-
-#[tokio::test(start_paused = true)]
-async fn test_cards_next_to_imported_orders_are_a_problem_while_a_sandbox_takes_them() {
-    let (world, mut show) = with_show(settings()).await;
-    show.send("POST", "/issue/file", json!({"text": "name,quantity\nAda,2\n"})).await.is(200);
-    assert!(problem(&world.node).await.unwrap().contains("set up Stripe"));
-
-    world.as_system(Command::RecordPaymentsElsewhere).await;
-    assert_eq!(problem(&world.node).await, None, "no service takes payments");
-    let node = world.node.clone();
-    tokio::spawn(async move {
-        loop {
-            node.note_service_call(Service::Payments);
-            sleep(Duration::from_secs(2)).await;
-        }
-    });
-    assert!(problem(&world.node).await.unwrap().contains("--provider stripe"));
-    world.as_system(Command::SetDeployment { provider: Some(Provider::StripeTest), relays_events: None }).await;
-    assert_eq!(problem(&world.node).await, None);
 }
 
 #[tokio::test(start_paused = true)]

@@ -61,7 +61,7 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
         voters_target: Some(1),
         ..Settings::default()
     };
-    let settings = Resolved { http, bus: EventBroker::Inside, is_sandbox_chosen: true, ..settings.resolve()? };
+    let settings = Resolved { http, bus: EventBroker::Inside, has_default_sandbox: false, ..settings.resolve()? };
     let email = settings.data.join(MAIL);
     // Developers set the clock to see a later day, and their virtual machines are paused.
     let settings = Resolved { follows_every_clock_step: true, ..settings };

@@ -22,6 +22,7 @@ pub(crate) mod room;
 pub(crate) mod serve;
 pub(crate) mod service;
 pub(crate) mod setup;
+mod stand_in;
 pub(crate) mod top;
 pub(crate) mod verify;
 pub(crate) mod version;

@@ -11,7 +11,6 @@ use axum::Router;
 use axum::body::Body;
 use holdfast_api::App;
 use holdfast_ledger::command::{Actor, Command, Service, Submitted};
-use holdfast_ledger::entities::Provider;
 use holdfast_raft::node::{Consistency, Node};
 use holdfast_services::client::{InProcess, Signed};
 use holdfast_services::key::ServiceKey;
@@ -48,7 +47,7 @@ pub async fn state_elsewhere(node: Node) {
 /// Returns whether the sandbox within a node may process the cluster's payments.
 fn is_sandbox_in_charge(node: &Node) -> bool {
     let deployment = node.read_now(|state| state.deployment());
-    deployment.is_ok_and(|it| it.provider == Provider::Sandbox && !it.payments_elsewhere)
+    deployment.is_ok_and(|it| it.uses_sandbox_within_nodes())
 }
 
 /// Works until dropped.

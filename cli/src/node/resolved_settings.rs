@@ -43,6 +43,8 @@ pub struct Resolved {
     pub http: SocketAddr,
     pub peer: SocketAddr,
     pub operator: SocketAddr,
+    /// The host of `--operator`, if that is a name.
+    pub operator_name: Option<String>,
     pub metrics: Option<SocketAddr>,
     pub http_advertise: Option<String>,
     pub peer_advertise: Option<String>,
@@ -73,8 +75,8 @@ pub struct Resolved {
     pub timing: Timing,
     pub password_cost: PasswordCost,
     pub payments: Payments,
-    /// Whether `payments` is `Beside` by the operator's choice, and not by default.
-    pub is_sandbox_chosen: bool,
+    /// Whether `payments` is `Beside` only by default, which lasts while the shop is local.
+    pub has_default_sandbox: bool,
     pub bus: EventBroker,
     /// The certificate between nodes and on the operator listener. `None`: no TLS there.
     pub tls: Option<TlsFiles>,

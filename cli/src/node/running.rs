@@ -116,7 +116,7 @@ impl Running {
             .merge(operator::backup_routes(node))
             .merge(keys::routes(self.rotation.clone()))
             .merge(self.observed(relay_task, metrics));
-        let routes = routes.layer(axum::middleware::from_fn(operator::require_operator));
+        let routes = operator::Access::of(&self.settings).guard(routes);
         let stopped = raised(self.stop.subscribe());
         tokio::spawn(server::serve_members(self.files.for_operators(), tls, listener, routes, stopped))
     }
@@ -258,7 +258,8 @@ impl Running {
             card_script: settings.card_script.clone(),
             charges_cards: settings.payments == Payments::Stripe,
             takes_payments: settings.payments != Payments::None,
-            is_sandbox_chosen: settings.is_sandbox_chosen,
+            has_default_sandbox: settings.has_default_sandbox,
+            listens_beyond_loopback: !settings.http.ip().is_loopback(),
             ..holdfast_api::Settings::default()
         };
         App::new(self.node.clone(), key, settings)

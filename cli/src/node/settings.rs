@@ -224,7 +224,7 @@ pub struct Settings {
     pub archive_interval_ms: Option<u32>,
 
     /// Process payments in this node with the sandbox provider, leave them to `holdfast payments`, or take none
-    /// [default: beside; with --nats: stripe]
+    /// [default: beside while the shop is local; with --nats: stripe]
     #[arg(long, env = "HOLDFAST_PAYMENTS", value_enum, value_name = "WHERE")]
     pub payments: Option<Payments>,
 
@@ -366,6 +366,7 @@ impl Settings {
             http: listen("--http", &self.http, 3000)?,
             peer: listen("--peer", &self.peer, 4000)?,
             operator: listen("--operator", &self.operator, 5000)?,
+            operator_name: name(&self.operator).and_then(|name| Some(name.rsplit_once(':')?.0.into())),
             metrics: self.metrics.map(|typed| typed.resolve("--metrics")).transpose()?,
             http_advertise: self.http_advertise.or(name(&self.http)),
             peer_advertise: self.peer_advertise.or(name(&self.peer)),
@@ -387,7 +388,7 @@ impl Settings {
             follows_every_clock_step: false,
             timing: Timing::resolve(self.heartbeat_ms, self.election_timeout_ms)?,
             payments: self.payments.unwrap_or(payments),
-            is_sandbox_chosen: self.payments == Some(Payments::Beside),
+            has_default_sandbox: self.payments.is_none() && payments == Payments::Beside,
             backups: self.backup_to.map(|to| Schedule {
                 to,
                 interval: Duration::from_secs(interval_s.into()),

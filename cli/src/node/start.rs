@@ -43,7 +43,7 @@ pub async fn told(
     };
     tracing::info!(operator = %settings.operator, "this node waits for `holdfast cluster init` or `add`");
     service_manager::ready("waits for `holdfast cluster init` or `add`");
-    match operator::wait(listeners.0, listeners.1, tls, view).await? {
+    match operator::wait(listeners.0, listeners.1, tls, operator::Access::of(&settings), view).await? {
         Order::Init => settings.bootstrap = true,
         Order::Welcome { join, intent, token } => {
             (settings.join, settings.intent, settings.join_token) = (join, intent, token);

@@ -40,7 +40,9 @@ spec:
             # Links in emails begin with it.
             - name: HOLDFAST_PUBLIC_URL
               value: http://localhost:3000
-            # Without a mail server, emails are written to a directory.
+            # The service needs either a directory for emails, or a mail server.
+            - name: HOLDFAST_OUTBOX
+              valueFrom: { secretKeyRef: { name: holdfast-mail, key: outbox, optional: true } }
             - name: HOLDFAST_SMTP
               valueFrom: { secretKeyRef: { name: holdfast-mail, key: smtp, optional: true } }
             # The sender: an address that the mail server lets this account send from.

@@ -46,8 +46,8 @@ spec:
             - name: HOLDFAST_NATS
               value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
           envFrom:
-            # The payment provider and its secrets: see `holdfast payments --help`. Without them, the sandbox is used.
-            # Each instance has its own sandbox, so run only one then.
+            # The payment provider and its secrets: see `holdfast payments --help`. The service needs HOLDFAST_PROVIDER.
+            # With the sandbox, run only one instance, because each has its own.
             - secretRef: { name: holdfast-bank, optional: true }
             - configMapRef: { name: nats-no-login }
             - secretRef: { name: holdfast-nats-clients, optional: true }

@@ -220,6 +220,12 @@ spec:
               optional: false
         - name: HOLDFAST_PUBLIC_URL
           value: https://tickets.example.org
+        - name: HOLDFAST_OUTBOX
+          valueFrom:
+            secretKeyRef:
+              key: outbox
+              name: holdfast-mail
+              optional: true
         - name: HOLDFAST_API
           value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
         - name: HOLDFAST_NATS

@@ -183,6 +183,12 @@ spec:
           value: http://holdfast-0.holdfast:3000
         - name: HOLDFAST_PUBLIC_URL
           value: http://localhost:3000
+        - name: HOLDFAST_OUTBOX
+          valueFrom:
+            secretKeyRef:
+              key: outbox
+              name: holdfast-mail
+              optional: true
         - name: HOLDFAST_SMTP
           valueFrom:
             secretKeyRef:

@@ -1346,6 +1346,11 @@ pub enum Command {
         agent: String,
         tagged: NoFields,
     },
+    /// Lets only approved accounts sell, if the shop's choice of sellers is open. Replies `Done` or `Unchanged`. Actor:
+    /// the system.
+    RequireApprovedSellers {
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

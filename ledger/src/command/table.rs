@@ -395,6 +395,9 @@ impl Command {
             RecordBankMoney { order, .. } => {
                 since(Feature::BankTransfers).changes(Target::Order(*order)).audited(Action::RecordBankMoney)
             }
+            RequireApprovedSellers { .. } => {
+                since(Feature::LiveSellers).audited_as(Action::SetShowPolicy, Subject::Cluster)
+            }
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -348,6 +348,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SetSellerPolicy { policy, sellers } => {
             shows::set_show_policy::with_sellers(entry, caller, *policy, *sellers)
         }
+        Command::RequireApprovedSellers { .. } => shows::set_show_policy::require_approved(entry, caller),
         Command::RequestTestEmail => cluster::test_email::request(entry, caller),
         Command::RecordTestEmail { request, result } => cluster::test_email::record(entry, caller, *request, result),
         Command::PutProfile(details) => organisers::put_profile::run(entry, caller, details, None),

@@ -41,6 +41,13 @@ pub struct Deployment {
     pub restored_ms: u64,
 }
 
+impl Deployment {
+    /// Returns whether the sandbox within a node may process the cluster's payments.
+    pub fn uses_sandbox_within_nodes(&self) -> bool {
+        self.provider == Provider::Sandbox && !self.payments_elsewhere
+    }
+}
+
 /// The nodes that an operator wants to lead.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PreferredLeaders {

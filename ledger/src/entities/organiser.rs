@@ -17,6 +17,11 @@ pub enum Sellers {
     Approved,
 }
 
+impl Sellers {
+    /// The key of the mark that a new shop has until its sellers are chosen.
+    pub(crate) const OPEN_KEY: &[u8] = &[1];
+}
+
 /// What an organiser says about themselves. Every text but `name` is empty if it is not given.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProfileDetails {

@@ -26,19 +26,6 @@ pub fn tills<S: Read>(
     })
 }
 
-/// Searches for an order that was imported or paid in another system, in the newest shows first. The page has a row if
-/// there is one. Otherwise its cursor continues the search.
-pub fn external_sales<S: Read>(state: &State<S>, after: Option<&Cursor>) -> Result<Page<()>, StoreError> {
-    let all = |table| List { table, prefix: &[], order: Direction::Descending };
-    let imported = page(state, &all(Table::ImportedTickets), None, 1, |_| Ok(Some(())))?;
-    if !imported.rows.is_empty() {
-        return Ok(imported);
-    }
-    page(state, &all(Table::Tills), after, 1, |key| {
-        Ok(till_parts(key).filter(|(_, method)| *method == IssueMethod::External).map(|_| ()))
-    })
-}
-
 /// Returns the issued orders and bank transfers of a show whose buyers staff have to repay, the oldest first.
 pub fn repayments_due<S: Read>(
     state: &State<S>,

@@ -64,8 +64,8 @@ pub(crate) fn merged<S: Read>(
                 approval_required: approval_required.unwrap_or(saved.approval_required),
                 shows_per_organiser_max: shows_per_organiser_max.unwrap_or(saved.shows_per_organiser_max),
             };
-            let saved_sellers = state.sellers()?;
-            Ok(match sellers.filter(|sellers| *sellers != saved_sellers) {
+            let (saved_sellers, is_open) = (state.sellers()?, state.is_choice_of_sellers_open()?);
+            Ok(match sellers.filter(|sellers| is_open || *sellers != saved_sellers) {
                 Some(sellers) => Command::SetSellerPolicy { policy, sellers },
                 None => Command::SetShowPolicy(policy),
             })

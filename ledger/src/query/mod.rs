@@ -74,7 +74,7 @@ pub use bookings::{
     BookingRecord, booking_record, bookings_are_complete, bookings_of_order, bookings_of_seller, follow_moves, issuer,
     receipt_customer, receipt_record,
 };
-pub use box_office::{external_sales, repayments_due, tills};
+pub use box_office::{repayments_due, tills};
 pub use branding::{branding, logo};
 pub use contested::{early_refusal, refusal_of_newcomer, refusal_of_ticket};
 pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries};

@@ -345,7 +345,8 @@ tables! {
     Workplaces = 203,
     /// organiser → [`OrganiserEmails`](crate::entities::OrganiserEmails).
     OrganiserEmails = 204,
-    /// `()` → [`Sellers`](crate::entities::Sellers). At most one row.
+    /// `()` → [`Sellers`](crate::entities::Sellers). At most one row. From version 12, `1` → nothing while the choice is
+    /// open.
     Sellers = 205,
     /// `()` → [`TestEmail`](crate::entities::TestEmail). At most one row.
     TestEmail = 206,

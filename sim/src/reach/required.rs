@@ -15,23 +15,23 @@ const REQUESTS: &str = "authorize capture create_account create_intent email giv
 /// The services' reports, besides the steps of a payment.
 const REPORTS: &str = "/deployment /instances /lost-charges /lost-charges/in-transit /lost-charges/movements \
     /lost-charges/refunded /lost-charges/report /orders/withhold-email /orders/withhold-news /payouts /problems \
-    /progress /test-emails /transfer-comparisons /users/link /webhooks /webhooks/disable";
+    /progress /stage /test-emails /transfer-comparisons /users/link /webhooks /webhooks/disable";
 
 /// The commands that move neither a seat nor money.
-const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket AdvanceRoom ChangeEmail ChangePassword \
-    CheckPayoutAccount ChooseWorkplace ClaimOperator CloseRoom ConfirmContact ConnectPayoutAccount CorrectBuyerEmail \
-    CorrectEmail CorrectReceipts CountTokens CreateApiKey CreateDate CreateGate CreateShow CreateTaggedDate \
-    CreateTaggedGate DisableWebhook EnableWebhook RecordNewsWithheld ReplaceGate \
-    EnterRoom EraseGuest EraseUser ForceClaimToken ForgetLocks InviteStaff MessageBuyers NoteOperation PinApiKey \
-    PlaceSeats PreferLeaders PublishShow PutOrganiserLogo PutOrganiserWebhook PutPicture PutProfile PutRoom \
-    PutTaggedProfile PutVenuePicture PutWebhook RaiseLineage RaiseVersion RecordEmailWithheld RecordLostAddress \
-    RecordPaymentsElsewhere RecordProgress RecordProviderRate RecordTestEmail RefreshSession RegisterNodeKey \
-    RegisterServiceKey RemoveOrganiserWebhook RemoveStaff RemoveWebhook RequestReset RequestTestEmail RequestTickets \
-    RequestVerification ResendOrder ResendTickets ResetPassword ResumeGuest RetireNodeKey RevokeApiKey RevokeGate \
-    RevokeServiceKey SetAnswers SetBankAccount SetBootstrapToken SetBranding SetBuyerName SetDeployment SetGuestEmail \
-    SetOrderEmail SetOrganiser SetPaymentMethods SetPolicy SetQuotas SetRoles SetRoomCeiling SetSalesSummary \
-    SetSellerPolicy SetShopSettings SetShowPolicy SetTaggedOrganiser SetVisitorQuotas SignIn SignOut SignUp BeginGuest \
-    UnbanUser UndoAdmission UnwatchByLink UnwatchTicket UploadScans VerifyEmail WatchTicket OpenOrders";
+const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket AdvanceRoom BeginGuest ChangeEmail \
+    ChangePassword CheckPayoutAccount ChooseWorkplace ClaimOperator CloseRoom ConfirmContact ConnectPayoutAccount \
+    CorrectBuyerEmail CorrectEmail CorrectReceipts CountTokens CreateApiKey CreateDate CreateGate CreateShow \
+    CreateTaggedDate CreateTaggedGate DisableWebhook EnableWebhook EnterRoom EraseGuest EraseUser ForceClaimToken \
+    ForgetLocks InviteStaff MessageBuyers NoteOperation OpenOrders PinApiKey PlaceSeats PreferLeaders PublishShow \
+    PutOrganiserLogo PutOrganiserWebhook PutPicture PutProfile PutRoom PutTaggedProfile PutVenuePicture PutWebhook \
+    RaiseLineage RaiseVersion RecordEmailWithheld RecordLostAddress RecordNewsWithheld RecordPaymentsElsewhere \
+    RecordProgress RecordProviderRate RecordTestEmail RefreshSession RegisterNodeKey RegisterServiceKey \
+    RemoveOrganiserWebhook RemoveStaff RemoveWebhook ReplaceGate RequestReset RequestTestEmail RequestTickets \
+    RequestVerification RequireApprovedSellers ResendOrder ResendTickets ResetPassword ResumeGuest RetireNodeKey \
+    RevokeApiKey RevokeGate RevokeServiceKey SetAnswers SetBankAccount SetBootstrapToken SetBranding SetBuyerName \
+    SetDeployment SetGuestEmail SetOrderEmail SetOrganiser SetPaymentMethods SetPolicy SetQuotas SetRoles \
+    SetRoomCeiling SetSalesSummary SetSellerPolicy SetShopSettings SetShowPolicy SetTaggedOrganiser SetVisitorQuotas \
+    SignIn SignOut SignUp UnbanUser UndoAdmission UnwatchByLink UnwatchTicket UploadScans VerifyEmail WatchTicket";
 
 /// The other steps that seeds need not reach, by their reason. The manual has the same table.
 pub const EXCEPTIONS: &[(&str, &str)] = &[
@@ -50,8 +50,8 @@ pub const EXCEPTIONS: &[(&str, &str)] = &[
     ),
     ("It needs an emailed link, which no client opens", "ClaimGuest CollectGuestOrders"),
     (
-        "Seeds have no webhooks, alerts, test emails or limits on emails",
-        "/orders/withhold-email /orders/withhold-news /problems /test-emails /webhooks /webhooks/disable",
+        "Seeds have no webhooks, alerts, test emails, limits on emails or keys of Stripe",
+        "/orders/withhold-email /orders/withhold-news /problems /stage /test-emails /webhooks /webhooks/disable",
     ),
 ];
 

@@ -12,7 +12,6 @@ mod nodes;
 mod results;
 mod services;
 mod settings;
-mod test_cards;
 
 use std::time::Duration;
 

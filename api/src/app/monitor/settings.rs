@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use futures_util::future::join;
 use holdfast_ledger::entities::{Provider, ShopSetting};
 use holdfast_raft::node::ProblemKind;
 
-use super::test_cards::TestCards;
 use crate::app::shop::REFRESH_INTERVAL;
+use crate::app::stage::Stage;
 use crate::app::{App, Ledger};
 use crate::versions;
 
@@ -14,16 +15,40 @@ use crate::versions;
 const CHANGE_MAX: Duration = Duration::from_secs(10);
 
 impl App {
-    /// Follows the ledger's settings until it is dropped, and reports a node that shows buyers something else.
+    /// Follows the ledger's settings and the shop's stage until it is dropped.
     pub async fn follow_shop(self) {
-        let mut test_cards = TestCards::new();
+        join(self.follow_settings(), self.follow_stage()).await;
+    }
+
+    async fn follow_stage(&self) {
+        loop {
+            if self.stage() == Stage::Live {
+                // Without a quorum, the next round retries.
+                let _ = self.require_approved_sellers().await;
+            }
+            tokio::time::sleep(REFRESH_INTERVAL).await;
+        }
+    }
+
+    /// Also reports a node that shows buyers something else.
+    async fn follow_settings(&self) {
         loop {
             self.refresh_shop();
-            let message = wrong_checkout(&self).or_else(|| test_cards.check(&self)).or_else(|| differing_flags(&self));
+            let message = wrong_checkout(self).or_else(|| no_provider(self)).or_else(|| differing_flags(self));
             self.observe(ProblemKind::SettingsDiffer, CHANGE_MAX, message);
             tokio::time::sleep(REFRESH_INTERVAL).await;
         }
     }
+}
+
+fn no_provider(app: &App) -> Option<String> {
+    app.has_outgrown_sandbox().then(|| {
+        format!(
+            "Nobody can pay by card at node {}, because only a local shop gets the sandbox by default. Set up Stripe, or \
+             restart the node with --payments none. To let test cards buy tickets, pass --payments beside.",
+            app.node.status().node_id
+        )
+    })
 }
 
 fn differing_flags(app: &App) -> Option<String> {

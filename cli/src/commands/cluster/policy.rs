@@ -19,8 +19,11 @@ pub struct PolicyArgs {
 
 fn change(text: &str) -> Result<(String, Value), &'static str> {
     let (rule, value) = text.split_once('=').ok_or("write a rule and its value, such as lock_ttl_ms=600000")?;
-    let value =
-        serde_json::from_str(value).map_err(|_| "a value is a whole number without a unit, true, false or null")?;
+    let value = match serde_json::from_str(value) {
+        Ok(value) => value,
+        Err(_) if rule.trim() == "sellers" => value.into(),
+        Err(_) => return Err("a value is a whole number without a unit, true, false or null"),
+    };
     Ok((rule.trim().replace('-', "_"), value))
 }
 
@@ -31,6 +34,8 @@ pub async fn run(args: &PolicyArgs) -> Result<(), Failure> {
     if !changes.is_empty() {
         let before = std::mem::replace(&mut rules, operators.put_at(address, PATH, &changes).await?);
         let changed = before.iter().filter(|(rule, value)| changes.get(*rule).is_some_and(|new| new != *value));
+        // A choice of sellers cannot be opened again.
+        let changed = changed.filter(|(rule, value)| *rule != "sellers" || !value.is_null());
         let former: Vec<String> = changed.map(|(rule, value)| format!("{rule}={value}")).collect();
         if !former.is_empty() && !args.reach.json {
             say_aside!("To go back: holdfast cluster policy {}", former.join(" "));

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
+use holdfast_api::StageFacts;
 use holdfast_events::broker::SharedBroker;
 use holdfast_ledger::command::Service;
 use holdfast_services::client::Signed;
@@ -17,6 +18,7 @@ use tokio::task::JoinHandle;
 use crate::addresses::ListenAddress;
 use crate::commands::nats_args::NatsArgs;
 use crate::commands::service::{self, ApiArgs};
+use crate::commands::stand_in::{self, StandIn};
 use crate::failure::Failure;
 use crate::stop;
 
@@ -36,17 +38,17 @@ pub struct NotificationsArgs {
     api: ApiArgs,
     #[command(flatten)]
     nats: NatsArgs,
-    /// Mail server, such as smtp://localhost:25 or smtps://user:password@mail.example.org; without, emails go to
-    /// --outbox
+    /// Mail server, such as smtp://localhost:25 or smtps://user:password@mail.example.org. Unless the shop is
+    /// local, this or --outbox is needed
     #[arg(long, env = "HOLDFAST_SMTP", hide_env_values = true, conflicts_with = "outbox", value_name = "URL")]
     smtp: Option<String>,
     /// Connections to the mail server at the same time; fewer are used while the server rejects some
     #[arg(long, env = "HOLDFAST_SMTP_CONNECTIONS", default_value_t = SMTP_CONNECTIONS, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=64))]
     smtp_connections: u16,
-    /// Directory for emails as .eml files; created if missing
-    #[arg(long, env = "HOLDFAST_OUTBOX", default_value = "holdfast-mail", value_name = "DIR")]
-    outbox: PathBuf,
+    /// Directory for emails as .eml files; created if missing [default: holdfast-mail while the shop is local]
+    #[arg(long, env = "HOLDFAST_OUTBOX", value_name = "DIR")]
+    outbox: Option<PathBuf>,
     /// Print the emails in --outbox, and exit
     #[arg(long)]
     print_outbox: bool,
@@ -86,9 +88,14 @@ pub struct NotificationsArgs {
 }
 
 pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
+    let outbox = args.outbox.as_deref().unwrap_or(Path::new("holdfast-mail"));
     if args.print_outbox {
-        return print_emails(&args.outbox)
-            .map_err(|error| Failure::failed(format!("--outbox {}: {error}", args.outbox.display())));
+        return print_emails(outbox)
+            .map_err(|error| Failure::failed(format!("--outbox {}: {error}", outbox.display())));
+    }
+    let stand_in = (args.smtp.is_none() && args.outbox.is_none()).then_some(StandIn::Outbox);
+    if let Some(stand_in) = stand_in {
+        stand_in.check(StageFacts { public_url: args.public_url.as_deref(), ..StageFacts::default() })?;
     }
     let smtp =
         args.smtp.as_deref().map(Smtp::new).transpose().map_err(|error| Failure::usage(format!("--smtp: {error}")))?;
@@ -101,7 +108,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     // Directories are created last, so that a rejected command leaves none behind.
     let post: Arc<dyn EmailTransport> = match &smtp {
         Some(smtp) => smtp.clone(),
-        None => Arc::new(directory_transport(&args.outbox)?),
+        None => Arc::new(directory_transport(outbox)?),
     };
     let sent = sent_log(args.data.as_deref())?;
     let follows_shop_url = args.public_url.is_none();
@@ -130,6 +137,8 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
             None
         }
     };
+    stand_in::await_local(stand_in, &api, stopping.clone()).await?;
+    let outgrown = stand_in::outgrown(stand_in, api.clone());
     let watching = [
         tokio::spawn(watch_api(api.clone(), readiness.clone())),
         tokio::spawn(service::watch_nats(broker.clone(), readiness.clone())),
@@ -148,6 +157,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
         .unconfirmed_per_day(args.unconfirmed_per_day);
     tokio::select! {
         biased;
+        failure = outgrown => return Err(failure),
         () = notifications.run(stopping) => {}
         () = notifications.alert_operators() => {}
     }

@@ -5,11 +5,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use holdfast_api::StageFacts;
+use holdfast_ledger::entities::Provider;
 use holdfast_services::payments::provider::{PaymentProvider, ProviderError};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::stripe::{ACCOUNT_RATE, STRIPE_URL, Stripe};
 use tokio::time::timeout;
 
+use crate::commands::stand_in::StandIn;
 use crate::failure::Failure;
 
 /// The timeout for verifying the key with Stripe.
@@ -27,9 +30,9 @@ pub enum ProviderName {
 
 #[derive(Debug, Args)]
 pub struct ProviderArgs {
-    /// The payment provider
-    #[arg(long, env = "HOLDFAST_PROVIDER", value_enum, default_value = "sandbox", value_name = "NAME")]
-    pub provider: ProviderName,
+    /// The payment provider [default: sandbox while the shop is local]
+    #[arg(long, env = "HOLDFAST_PROVIDER", value_enum, value_name = "NAME")]
+    pub provider: Option<ProviderName>,
     /// URL of Stripe's API
     #[arg(long, env = "HOLDFAST_STRIPE_URL", default_value = STRIPE_URL, value_name = "URL")]
     pub stripe_url: String,
@@ -69,12 +72,19 @@ impl ProviderArgs {
     /// # Errors
     /// Fails if the settings are invalid.
     pub fn open(&self, node: Option<&str>) -> Result<Opened, Failure> {
-        if self.provider == ProviderName::Sandbox {
+        let key = || secret("--stripe-key-file", self.stripe_key_file.as_ref(), "HOLDFAST_STRIPE_KEY");
+        if self.provider.is_none() {
+            let has_key = key()?.is_some() || self.stripe_publishable_key.as_ref().is_some_and(|key| !key.is_empty());
+            // The mode of the key makes no difference here.
+            let provider = if has_key { Provider::StripeTest } else { Provider::Sandbox };
+            let public_url = self.public_url.as_deref();
+            StandIn::Sandbox.check(StageFacts { provider, public_url, ..StageFacts::default() })?;
+        }
+        if self.provider != Some(ProviderName::Stripe) {
             let sandbox = Arc::new(Sandbox::default());
             return Ok(Opened { provider: sandbox.clone(), sandbox: Some(sandbox), stripe: None });
         }
-        let key = secret("--stripe-key-file", self.stripe_key_file.as_ref(), "HOLDFAST_STRIPE_KEY")?;
-        let key = key.ok_or_else(|| Failure::usage("--stripe-key-file: the secret key is needed"))?;
+        let key = key()?.ok_or_else(|| Failure::usage("--stripe-key-file: the secret key is needed"))?;
         let stripe = Stripe::new(&self.stripe_url, &key);
         let stripe = stripe.map_err(|error| Failure::usage(format!("--provider stripe: {error}")))?;
         if let Some(key) = self.stripe_publishable_key.as_deref().filter(|key| !key.is_empty()) {

@@ -25,6 +25,7 @@ use super::provider::{Opened, ProviderArgs, secret};
 use crate::addresses::ListenAddress;
 use crate::commands::nats_args::NatsArgs;
 use crate::commands::service::{self, ApiArgs, listen};
+use crate::commands::stand_in::{self, StandIn};
 use crate::failure::Failure;
 use crate::stop;
 
@@ -90,6 +91,8 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
             None
         }
     };
+    let stand_in = args.provider.provider.is_none().then_some(StandIn::Sandbox);
+    stand_in::await_local(stand_in, &api, stopping.clone()).await?;
     let (reported, stripe) = ([readiness.clone(), of_broker.clone()], opened.stripe.clone());
     let mut watching = vec![
         tokio::spawn(service::report_failures(
@@ -102,6 +105,8 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
         tokio::spawn(watching_account),
         tokio::spawn(captures.run()),
     ];
+    let is_live = opened.stripe.as_deref().is_some_and(Stripe::is_live);
+    watching.extend(is_live.then(|| tokio::spawn(stand_in::report_live_key(api.clone()))));
     watching.extend(opened.stripe.clone().map(|stripe| tokio::spawn(probe_stripe(stripe))));
     watching.extend(broker.clone().map(|broker| tokio::spawn(service::watch_nats(broker, of_broker))));
     let following = broker.map(|broker| {
@@ -112,7 +117,11 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
         let stopping = stopping.clone();
         tokio::spawn(async move { consumer.run(stopping).await })
     });
-    saga.run(stop::raised(stopping)).await;
+    tokio::select! {
+        biased;
+        failure = stand_in::outgrown(stand_in, api) => return Err(failure),
+        () = saga.run(stop::raised(stopping)) => {}
+    }
     if let Some(following) = following {
         let _ = following.await;
     }

@@ -30,7 +30,7 @@ mod views;
 mod waiting;
 
 pub use addresses::{PeerAddress, PeerAddresses};
-pub use authorize::require_operator;
+pub use authorize::Access;
 pub use backup::backup_routes;
 pub use claim::ClaimTokenView;
 pub(crate) use error_response::retry_after;

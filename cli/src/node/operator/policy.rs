@@ -1,9 +1,10 @@
-//! The rules of the sale as one JSON object: the ledger's policy and its quotas.
+//! The rules of the sale as one JSON object: the ledger's policy, its quotas, and who may sell.
 
 use axum::Json;
 use axum::extract::State;
 use axum::extract::rejection::JsonRejection;
-use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_api::model::organisers::SellersName;
+use holdfast_ledger::command::{Actor, Command, Edit, Submitted};
 use holdfast_ledger::entities::{Operation, Policy, Quotas, VisitorQuotas};
 use holdfast_ledger::query;
 use holdfast_raft::node::{Consistency, Node};
@@ -21,6 +22,8 @@ pub struct Rules {
     quotas: Quotas,
     #[serde(flatten)]
     visitors: VisitorQuotas,
+    /// `None` while a new shop has not chosen.
+    sellers: Option<SellersName>,
 }
 
 /// `GET /cluster/policy`
@@ -30,6 +33,7 @@ pub async fn get(State(node): State<Node>) -> Result<Json<Rules>, Rejected> {
             policy: state.meta().policy.clone(),
             quotas: state.quotas()?,
             visitors: query::visitor_quotas(state)?,
+            sellers: (!state.is_choice_of_sellers_open()?).then_some(state.sellers()?.into()),
         })
     });
     Ok(Json(rules.await?))
@@ -47,9 +51,16 @@ pub async fn put(
     let mut commands = vec![Command::SetPolicy(rules.policy.clone())];
     commands.extend((rules.quotas != current.quotas).then_some(Command::SetQuotas(rules.quotas)));
     commands.extend((rules.visitors != current.visitors).then_some(Command::SetVisitorQuotas(rules.visitors)));
+    if rules.sellers != current.sellers {
+        let sellers = Some(rules.sellers.ok_or_else(|| Rejected::malformed("sellers: anybody or approved"))?.into());
+        let edit = Edit::ShowPolicy { approval_required: None, shows_per_organiser_max: None, sellers };
+        commands.push(Command::Edit { edit: Box::new(edit), tagged: Default::default() });
+    }
     let needed = commands.iter().map(|command| command.properties().needs).max().unwrap_or_default();
     if needed > node.status().version {
-        return Err(Rejected::malformed(&format!("quotas need cluster version {needed}: raise the version first")));
+        return Err(Rejected::malformed(&format!(
+            "these rules need cluster version {needed}: raise the version first"
+        )));
     }
     by.asks(&node, Operation::SetPolicy, None).await?;
     for command in commands {

@@ -7,7 +7,6 @@
 use axum::extract::State;
 use axum::extract::rejection::JsonRejection;
 use axum::http::StatusCode;
-use axum::middleware::from_fn;
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use holdfast_api::server;
@@ -18,7 +17,7 @@ use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 
-use super::authorize::require_operator;
+use super::authorize::Access;
 use super::error_response::{ErrorResponse, retry_after};
 use crate::failure::Failure;
 use crate::node::public_listener::{PublicListener, shared};
@@ -59,6 +58,7 @@ pub async fn wait(
     public: &PublicListener,
     operator: &TcpListener,
     tls: Option<Tls>,
+    access: Access,
     view: WaitingView,
 ) -> Result<Order, Failure> {
     let (orders, mut ordered) = mpsc::channel(1);
@@ -68,7 +68,7 @@ pub async fn wait(
         public.limits,
         tls,
         shared(operator).map_err(to_failure)?,
-        operator_routes(Waiting { view, orders }),
+        access.guard(operator_routes(Waiting { view, orders })),
         raised(stopping.clone()),
     );
     let public = public.shared().map_err(to_failure)?.serve(public_routes(), raised(stopping));
@@ -89,7 +89,6 @@ fn operator_routes(waiting: Waiting) -> Router {
             (StatusCode::SERVICE_UNAVAILABLE, retry_after(StatusCode::SERVICE_UNAVAILABLE), Json(body))
         })
         .with_state(waiting)
-        .layer(from_fn(require_operator))
 }
 
 fn public_routes() -> Router {

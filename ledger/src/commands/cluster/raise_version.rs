@@ -8,7 +8,7 @@
 //!
 //! Stories: "the version is raised once and audited", "a ticket is found without its accents".
 
-use crate::entities::{Policy, Quotas, VisitorQuotas};
+use crate::entities::{Policy, Quotas, Sellers, VisitorQuotas};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::meta::{Meta, Migration, WordIndex};
@@ -57,6 +57,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     }
     if is_new && Feature::VisitorQuotas.enabled(to) {
         entry.state.put(Table::VisitorQuotas, &[], &VisitorQuotas::NEW_CLUSTER)?;
+    }
+    if is_new && Feature::LiveSellers.enabled(to) {
+        entry.state.set_mark(Table::Sellers, Sellers::OPEN_KEY, true)?;
     }
     Ok(Reply::Done)
 }

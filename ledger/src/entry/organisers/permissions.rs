@@ -73,6 +73,11 @@ impl<S: Read> State<S> {
         Ok(self.row(Table::Sellers, &[])?.unwrap_or_default())
     }
 
+    /// Returns whether nobody has chosen the sellers of a shop that was created at version 12 or later.
+    pub fn is_choice_of_sellers_open(&self) -> Result<bool, StoreError> {
+        Ok(self.store.get(Table::Sellers, Sellers::OPEN_KEY)?.is_some())
+    }
+
     /// Returns whether the policy lets an organiser put tickets on sale.
     pub fn may_sell(&self, organiser: UserId) -> Result<bool, StoreError> {
         Ok(self.sellers()? == Sellers::Anybody || self.is_approved(organiser)?)

@@ -802,6 +802,7 @@ fn about_organisers() -> BoxedStrategy<Command> {
         (user(), request()).prop_map(|(organiser, invitation)| Command::AcceptInvitation { organiser, invitation }),
         (maybe(user()), request()).prop_map(|(organiser, invitation)| Command::RemoveStaff { organiser, invitation }),
         Just(Command::RequestTestEmail),
+        Just(Command::RequireApprovedSellers { tagged: Default::default() }),
         (request(), text()).prop_map(|(request, why)| Command::RecordTestEmail {
             request,
             result: holdfast_ledger::entities::TestEmailResult::Failed(why)

@@ -3,6 +3,7 @@
 //! | line | meaning |
 //! |---|---|
 //! | `sellers anybody\|approved` | who may sell |
+//! | `live` | a node finds the shop live |
 //! | `ann: profile "Name" [contact=…] [terms=…]`, `nobody: confirm_contact ann r1` | the profile, and its emailed link |
 //! | `ann: invite "bob@example.com" manager\|box_office`, `bob: join_staff ann r1` | an invitation |
 //! | `ann: remove_staff r1 [of=ann]`, `bob: work_for ann` | ends a membership; chooses the workplace |
@@ -24,6 +25,7 @@ use super::{Fallible, Story};
 
 pub const COMMANDS: &[&str] = &[
     "sellers",
+    "live",
     "profile",
     "confirm_contact",
     "invite",
@@ -42,6 +44,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let sellers = if text(arguments)? == "approved" { Sellers::Approved } else { Sellers::Anybody };
             Command::SetSellerPolicy { policy: ShowPolicy::default(), sellers }
         }
+        "live" => Command::RequireApprovedSellers { tagged: Default::default() },
         "profile" => {
             let [contact_email, terms_url] =
                 ["contact", "terms"].map(|key| arguments.take_key(key).unwrap_or_default().to_string());

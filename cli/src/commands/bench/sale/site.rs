@@ -243,6 +243,7 @@ impl Processes {
         let payments = (plan.payments, provider.flags.clone());
         let notifications = (1, vec!["--smtp".into(), smtp.into()]);
         let deployment = Deployment::start(DeploymentPlan { nodes, broker, payments, notifications }).await?;
+        crate::testbed::policy::let_anybody_sell(&deployment.cluster).await?;
         Ok(Processes::All { deployment: Box::new(deployment), provider })
     }
 

@@ -103,8 +103,8 @@ async fn type_card(browser: &Browser, text: &str) -> String {
 async fn shop_with_provider() -> (Storefront, String) {
     let origin = provider(None).await;
     let script = format!("{origin}/v3/");
-    let shop =
-        Storefront::open_with(1, &["--stripe-publishable-key", "pk_test_stand_in", "--stripe-script", &script]).await;
+    let flags = ["--payments", "beside", "--stripe-publishable-key", "pk_test_stand_in", "--stripe-script", &script];
+    let shop = Storefront::open_with(1, &flags).await;
     (shop, origin)
 }
 

@@ -85,6 +85,8 @@ impl Deployed {
             }
         }
         self.site.wait_until_ready().await;
+        // The shop is live, and its seller has no approval.
+        self.succeeds("kubectl -n holdfast exec deployment/operator -- holdfast cluster policy sellers=anybody").await;
         assert_eq!(self.site.pods.len(), 11, "three nodes, three brokers, an operator, two copies of each service");
         for pod in self.site.pods.values() {
             assert!(pod.is_confined(), "{}", pod.plan.name);

@@ -113,7 +113,7 @@ async fn our_own_mistakes_decline_no_payment() {
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     // A live key with a card of test mode: Stripe rejects the request, and not the card.
-    std::fs::write(shop.dir.path().join("stripe.key"), "sk_live_1").expect("written");
+    shop.use_key("sk_live_1").await;
     shop.pay_with(&["--public-url", "https://tickets.example"]).await;
     let locked = shop.lock("20", "USD").await;
     locked.pay("pm_card_visa");

@@ -21,7 +21,7 @@ impl Shop {
         let dir = TestDir::new();
         let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
         let mut shop = Shop::with_nodes(dir, stripe, nodes, &[]).await;
-        std::fs::write(shop.dir.path().join("stripe.key"), "sk_live_1").expect("written");
+        shop.use_key("sk_live_1").await;
         for _ in 0..instances {
             shop.pay_with(&[&PUBLIC_URL, flags].concat()).await;
         }

@@ -11,7 +11,7 @@ async fn shop_with(secret_key: &str) -> Shop {
     let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let shop = Shop::closed(dir, stripe).await;
-    std::fs::write(shop.dir.path().join("stripe.key"), secret_key).expect("written");
+    shop.use_key(secret_key).await;
     shop
 }
 

@@ -23,6 +23,7 @@ mod receivers;
 mod refunds;
 mod restored_refunds;
 mod restores;
+mod stage;
 mod trading;
 
 use holdfast_cli::client::{ApiRequest, Reply};

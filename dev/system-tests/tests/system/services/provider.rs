@@ -14,7 +14,7 @@ async fn provider(shop: &Shop) -> serde_json::Value {
     shop.people.as_operator(ApiRequest::get("/api/operator/deployment")).await.body["provider"].clone()
 }
 
-/// The leader has the sandbox in its process, as a node without `--nats` has. So has a service without `--provider`.
+/// The leader has the sandbox in its process, as a node without `--nats` has. So has a second service.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_sandbox_completes_no_order_of_a_cluster_with_stripe() {
     let dir = TestDir::new();
@@ -24,7 +24,10 @@ async fn the_sandbox_completes_no_order_of_a_cluster_with_stripe() {
     until("Stripe is recorded", async || provider(&shop).await == "stripe_test").await;
     shop.deployment.payments[0].stop();
     let nats = shop.deployment.broker.url();
-    shop.deployment.add_service("payments", 1, &nats, &[]).await.expect("the service starts");
+    shop.deployment
+        .add_service("payments", 1, &nats, &["--provider=sandbox".into()])
+        .await
+        .expect("the service starts");
     let wrong = async || metric(&shop.deployment.payments[1], "holdfast_payments_wrong_provider", &[]).await;
     until("the service reports it", async || wrong().await == 1.0).await;
 
@@ -54,7 +57,7 @@ async fn a_test_key_completes_no_order_of_a_live_cluster() {
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     for key in ["sk_live_1", "sk_test_1"] {
-        std::fs::write(shop.dir.path().join("stripe.key"), key).expect("written");
+        shop.use_key(key).await;
         shop.pay_with(&["--public-url", "https://tickets.example"]).await;
     }
     shop.deployment.payments[1].stop();

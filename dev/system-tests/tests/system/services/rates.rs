@@ -47,7 +47,7 @@ impl Drill {
         let dir = TestDir::new();
         let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
         let mut shop = Shop::closed(dir, stripe).await;
-        std::fs::write(shop.dir.path().join("stripe.key"), self.secret_key).expect("written");
+        shop.use_key(self.secret_key).await;
         for rate in self.rates {
             shop.pay_with(&["--public-url", "https://tickets.example", "--provider-rate", rate]).await;
         }
@@ -168,7 +168,7 @@ async fn the_ceiling_of_waiting_rooms_follows_a_slow_provider() {
     let dir = TestDir::new();
     let bank = Stripe::bank(dir.path()).await;
     let mut shop = Shop::with_nodes(dir, bank, 1, &[]).await;
-    std::fs::write(shop.dir.path().join("stripe.key"), "sk_live_1").expect("written");
+    shop.use_key("sk_live_1").await;
     shop.add_payments(&[]).await;
     let ceiling = async || {
         shop.people.as_operator(ApiRequest::get("/api/operator/room-ceiling")).await.body["passesPerSecond"]

@@ -2,7 +2,7 @@
 
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan};
 use holdfast_cli::testbed::tools;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::people::People;
 use super::stand_in::StandIn;
@@ -54,6 +54,12 @@ impl<P: Provider> Shop<P> {
 
     fn file(&self, name: &str) -> String {
         self.dir.path().join(name).display().to_string()
+    }
+
+    /// Gives later payments services this key, and lets anybody sell even if it is live.
+    pub async fn use_key(&self, secret_key: &str) {
+        std::fs::write(self.file("stripe.key"), secret_key).expect("written");
+        self.people.rule(json!({ "sellers": "anybody" })).await;
     }
 
     /// Returns the flags with which the payments service finds the provider.

@@ -67,7 +67,10 @@ pub const STAFF: Topic = Topic {
                 webhook.filter(|_| w.one_in(2)).map_or(put, |webhook| RemoveOrganiserWebhook { webhook }),
             ))
         }),
-        step("SetShowPolicy SetSellerPolicy SetOrganiser Edit", 2, |w| {
+        step("SetShowPolicy SetSellerPolicy RequireApprovedSellers SetOrganiser Edit", 2, |w| {
+            if w.one_in(8) {
+                return Some((Actor::System, RequireApprovedSellers { tagged: none() }));
+            }
             let policy = ShowPolicy { approval_required: w.one_in(4), ..none() };
             let sellers = if w.one_in(4) { Sellers::Approved } else { Sellers::Anybody };
             let (user, _) = w.user(|it| it.guest.is_none())?;
