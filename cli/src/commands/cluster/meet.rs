@@ -72,7 +72,7 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
                     false => say!(
                         "{}\n{}",
                         show::members(&plan),
-                        show::outlook(&plan, &Default::default(), &Default::default(), &[])
+                        show::outlook(&plan, &Default::default(), &Default::default(), &[], false)
                     ),
                 }
                 return Ok(());
@@ -84,7 +84,7 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
                 return Err(Failure::coded(
                     Exit::Unreachable,
                     ErrorCode::NoQuorum,
-                    show::outlook(&plan, &Default::default(), &Default::default(), &[]),
+                    show::outlook(&plan, &Default::default(), &Default::default(), &[], false),
                 ));
             }
             _ => tokio::time::sleep(POLL_INTERVAL).await,

@@ -74,7 +74,8 @@ pub fn has_quorum(plan: &Plan) -> bool {
 }
 
 /// Describes the effect of the next failure, or of the last one. `spares` is empty if nothing is known of them.
-pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff, spares: &[Spare]) -> String {
+/// `is_of_setup`: `holdfast setup` has made the nodes, and has its own command for growing.
+pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff, spares: &[Spare], is_of_setup: bool) -> String {
     let (live, voters) = voters(plan);
     let is_away = |member: &&MemberState| !member.live && plan.before.voters.contains(&member.node_id);
     let mut stopped: BTreeSet<u64> = plan.members.iter().filter(is_away).map(|member| member.node_id).collect();
@@ -102,6 +103,9 @@ pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff, spares: &[Spare
         0 if live < voters => format!("One more failure would stop all changes: {of} respond."),
         0 if plan.before.faults_tolerated > 0 => {
             "One more failure would stop all changes: a voter is stopping or receives no entries.".into()
+        }
+        0 if voters == 1 && is_of_setup => {
+            "One failure would stop all changes: add two machines with `holdfast setup invite`.".into()
         }
         0 if voters == 1 => "One failure would stop all changes: add two nodes with `holdfast cluster add`.".into(),
         0 => "One failure would stop all changes: add a node with `holdfast cluster add`.".into(),
@@ -216,7 +220,7 @@ mod tests {
 
     #[test]
     fn the_outlook_promises_no_spare_that_was_not_tried() {
-        let sentence = |spares: &[Spare]| outlook(&cluster(3, 3), &Emptied::new(), &CutOff::new(), spares);
+        let sentence = |spares: &[Spare]| outlook(&cluster(3, 3), &Emptied::new(), &CutOff::new(), spares, false);
         assert_eq!(sentence(&[]), "One more failure would leave a quorum.");
         assert!(sentence(&links(false)).ends_with("no tried spare: links."));
     }
@@ -233,10 +237,16 @@ mod tests {
             (5, 5, "The next 2 failures of voters would change nothing."),
             (5, 4, "the next one would stop all changes. Start node 5 again."),
         ] {
-            let sentence = outlook(&cluster(voters, live), &Emptied::new(), &CutOff::new(), &links(true));
+            let sentence = outlook(&cluster(voters, live), &Emptied::new(), &CutOff::new(), &links(true), false);
             assert!(sentence.contains(words), "{live} of {voters}: {sentence}");
             assert!(!sentence.contains('9'), "a learner does not count: {sentence}");
         }
+    }
+
+    #[test]
+    fn a_lone_machine_of_setup_is_told_to_grow_with_setup() {
+        let sentence = outlook(&cluster(1, 1), &Emptied::new(), &CutOff::new(), &[], true);
+        assert!(sentence.ends_with("add two machines with `holdfast setup invite`."), "{sentence}");
     }
 
     #[test]
@@ -244,7 +254,7 @@ mod tests {
         let mut plan = cluster(3, 2);
         plan.members.iter_mut().for_each(|member| member.peer_addr = format!("host-{}", member.node_id.min(3)));
         plan.members.last_mut().unwrap().live = true;
-        let sentence = outlook(&plan, &Emptied::new(), &CutOff::new(), &[]);
+        let sentence = outlook(&plan, &Emptied::new(), &CutOff::new(), &[], false);
         let advice = "respond. Node 9 has joined at the address of node 3: `holdfast cluster replace 3 --by 9`.";
         assert!(sentence.ends_with(advice), "{sentence}");
     }
@@ -255,7 +265,7 @@ mod tests {
             (3, Some(2), "respond. Node 3 runs: repair its link to the leader, or run `holdfast cluster transfer 2`."),
             (2, None, "nothing can be changed. Node 2 runs: repair its link to the leader."),
         ] {
-            let sentence = outlook(&cluster(voters, voters - 1), &Emptied::new(), &[(voters, via)].into(), &[]);
+            let sentence = outlook(&cluster(voters, voters - 1), &Emptied::new(), &[(voters, via)].into(), &[], false);
             assert!(sentence.ends_with(advice), "{sentence}");
         }
     }

@@ -72,7 +72,8 @@ pub async fn outlook(reach: &OperatorArgs, standing: &Result<Plan, Failure>, spa
     match standing {
         Ok(plan) => {
             let (emptied, cut_off) = tokio::join!(emptied::find(reach, plan), cut_off::find(reach, plan));
-            show::outlook(plan, &emptied, &cut_off, spares)
+            let is_of_setup = plan.members.len() == 1 && !digests::read(reach).await.is_empty();
+            show::outlook(plan, &emptied, &cut_off, spares, is_of_setup)
         }
         Err(failure) => failure.message.clone(),
     }
