@@ -62,15 +62,13 @@ async fn stripe(shop: &Shop, is_urgent: bool) -> Result<(), Failure> {
     let Some(stripe) = shop.stripe()? else { return Ok(()) };
     let missing = async {
         stripe.check().await?;
-        stripe.missing_permissions().await
+        stripe.describe_missing_permissions().await
     };
     match timeout(TIMEOUT, missing).await {
-        Ok(Ok(missing)) if missing.is_empty() => Ok(()),
-        Ok(Ok(missing)) => {
+        Ok(Ok(None)) => Ok(()),
+        Ok(Ok(Some(missing))) => {
             let why = format!(
-                "stripe.secret-key: the key may not read {}. Edit its permissions under Developers, API keys in \
-                 Stripe's dashboard",
-                missing.join(", ")
+                "stripe.secret-key: {missing}. Edit its permissions under Developers, API keys in Stripe's dashboard"
             );
             if !is_urgent {
                 return Err(Failure::usage(why));

@@ -75,6 +75,8 @@ class Api:
                 )
             is_live = secret[3:8] == "live_"
             # https://docs.stripe.com/keys/restricted-api-keys
+            # The permission is checked before the parameters. TruffleHog's analyzer of Stripe's keys relies on that:
+            # https://github.com/trufflesecurity/trufflehog/blob/main/pkg/analyzer/analyzers/stripe/restricted.yaml
             if endpoint in self.denied:
                 message = "The provided key does not have the required permissions."
                 raise Refused(403, "invalid_request_error", None, message)

@@ -366,7 +366,10 @@ class Account:
     # ---- money that goes back
 
     def refund(self, _: str | None, params: Params, _live: bool = False) -> Thing:
-        intent = self.intent(params.get("payment_intent"))
+        # https://docs.stripe.com/api/refunds/create: a refund needs a charge or a payment intent.
+        if "payment_intent" not in params:
+            raise invalid(None, "Provide one of payment_intent and charge.")
+        intent = self.intent(params["payment_intent"])
         if intent["status"] != "succeeded":
             raise unexpected(intent, "refunded")
         charge = self.charges[intent["latest_charge"]]

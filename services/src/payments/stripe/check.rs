@@ -1,13 +1,16 @@
-//! A check against Stripe itself, in test mode: the requests of a sale, made by the client that makes the real ones.
+//! Checks against Stripe itself: a key's permissions, and in test mode the requests of a sale, made by the client that
+//! makes the real ones.
 
 use holdfast_events::wire::refunds::RefundReason;
 use holdfast_ledger::card_amounts;
 use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::money::Currency;
+use http::{Method, StatusCode};
 use serde::Deserialize;
 
 use super::pace::Endpoint;
 use super::{Stripe, StripeError};
+use crate::client::innermost;
 use crate::payments::provider::{
     Authorization, Charge, NewRefund, PaymentProvider, ProviderError, Refund, RefundTag, Submission,
 };
@@ -36,6 +39,37 @@ struct Check<'a> {
 }
 
 impl Stripe {
+    /// Names what the key may not read or write, as Stripe's dashboard does. `None`: it lacks nothing. No money moves.
+    ///
+    /// # Errors
+    /// Stripe does not respond.
+    pub async fn describe_missing_permissions(&self) -> Result<Option<String>, ProviderError> {
+        let mut unwritable = Vec::new();
+        for (path, permission) in [("/v1/payment_intents", "PaymentIntents"), ("/v1/refunds", "Charges and Refunds")] {
+            // Only a restricted key lacks permissions.
+            if self.secret_key.starts_with("rk_") && !self.may_post(path).await? {
+                unwritable.push(permission);
+            }
+        }
+        let missing = [("read", self.missing_permissions().await?), ("write", unwritable)];
+        let missing = missing.into_iter().filter(|(_, names)| !names.is_empty());
+        let phrases = missing.map(|(verb, names)| format!("{verb} {}", names.join(", ")));
+        Ok(phrases.reduce(|first, next| format!("{first}, nor {next}")).map(|all| format!("the key may not {all}")))
+    }
+
+    /// Posts a form without its required parameters, which creates nothing. Stripe checks the permission before the
+    /// parameters, so it responds with 403 or with 400. That rejection is expected, and is not logged.
+    async fn may_post(&self, path: &str) -> Result<bool, ProviderError> {
+        let nothing: [(&str, &str); 0] = [];
+        let response = self.request(Method::POST, path).form(&nothing).send().await;
+        match response.map_err(|error| ProviderError::Unreachable(innermost(&error)))?.status() {
+            status if status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS => {
+                Err(ProviderError::Unreachable(format!("status {}", status.as_u16())))
+            }
+            status => Ok(status != StatusCode::FORBIDDEN),
+        }
+    }
+
     /// Checks the key's permissions. Then makes one payment that is captured and refunded in part, one that needs 3-D
     /// Secure, and one with each older kind of token. All but the first are cancelled. Their intents allow `methods`,
     /// and Stripe's test cards pay them.
@@ -114,9 +148,9 @@ impl Check<'_> {
     }
 
     async fn permissions(&mut self) {
-        let result = match self.stripe.missing_permissions().await {
-            Ok(missing) if missing.is_empty() => Ok("the key reads refunds, disputes and events".into()),
-            Ok(missing) => Err(format!("the key may not read {}", missing.join(", "))),
+        let result = match self.stripe.describe_missing_permissions().await {
+            Ok(None) => Ok("the key makes payments and refunds, and reads refunds, disputes and events".into()),
+            Ok(Some(missing)) => Err(missing),
             Err(error) => Err(error.to_string()),
         };
         // These rejections must not explain a later step.

@@ -198,6 +198,24 @@ fn denying(routes: axum::Router, paths: &'static [&'static str]) -> axum::Router
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_key_that_only_reads_is_named_without_a_charge_or_a_refund() {
+    let missing = async |routes| {
+        Stripe::new(&serve(routes).await, "rk_live_1").unwrap().at_most(0).describe_missing_permissions().await
+    };
+    let bank = Arc::new(Sandbox::default());
+    let routes = || sandbox_server::routes(bank.clone());
+    assert_eq!(missing(routes()).await, Ok(None));
+    let only_reading = routes().layer(from_fn(|request: Request, next: Next| async move {
+        let is_denied = request.method() == "POST" && request.uri().path() == "/v1/refunds";
+        if is_denied { StatusCode::FORBIDDEN.into_response() } else { next.run(request).await }
+    }));
+    assert_eq!(missing(only_reading).await, Ok(Some("the key may not write Charges and Refunds".into())));
+    let both = missing(denying(routes(), &["/v1/payment_intents", "/v1/events"])).await;
+    assert_eq!(both, Ok(Some("the key may not read Events, nor write PaymentIntents".into())));
+    assert!(bank.charges().is_empty());
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_key_that_cannot_read_a_dispute_is_named_and_fails_the_reconciliation() {
     let (world, bank) = (World::new(usual()).await, Arc::new(Sandbox::default()));
     let url = serve(denying(sandbox_server::routes(bank.clone()), &["/v1/disputes", "/v1/events"])).await;
