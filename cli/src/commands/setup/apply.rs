@@ -4,7 +4,7 @@
 //! file and the restart loses nothing.
 
 use std::collections::btree_map::Entry;
-use std::net::SocketAddr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::time::Duration;
 
@@ -32,6 +32,7 @@ const SEED_WAIT_S: u64 = 15;
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// Below this cluster version, instances of the payments service with different keys may pay a refund twice.
 const SEVERAL_KEYS_VERSION: Version = 10;
+pub const OWN_NGINX: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 443);
 pub const LAST_STEP: &str = "Starting payments and notifications";
 const SERVICES: [(Service, Part, &str, u16); 2] = [
     (Service::Payments, Part::Payments, paths::PAYMENTS_KEY, machines::PAYMENTS),
@@ -105,6 +106,11 @@ pub async fn all(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
     let files = render::files(shop, &machines, run.state.is_open)?;
     run.step("Writing the configuration", async |run| configure(run, shop)).await?;
     run.step("Starting the broker", async |run| {
+        // The service records its last emails as it stops, for which it needs the node at its old address. An empty
+        // broker gets their events again.
+        if [Part::Broker, Part::Notifications].into_iter().all(|part| is_stale(run, &files, part)) {
+            host::systemctl(&["stop", Part::Notifications.unit()])?;
+        }
         refresh(run, &files, Part::Broker)?;
         let greets = host::until(START_WAIT_S, async || brokers::name_at(machines.me).await).await;
         greets.map(drop).map_err(|failure| see_journal(Part::Broker, &failure))
@@ -166,10 +172,23 @@ async fn start_node(run: &mut Run, shop: &Shop, machines: &Machines, files: &[Fi
         check_store_is_empty(shop).await?;
         host::run(&mut host::holdfast(&["cluster", "init"], &render::operator(shop, machines)))?;
     }
+    // Once the shop has been open, an operator may have chosen on its pages.
+    if run.state.task == Some(Task::Found) && !run.state.is_open {
+        choose_sellers(shop, machines).await?;
+    }
     if is_member && matches!(run.state.task, None | Some(Task::TakeOver)) {
         seed(shop, machines).await?;
     }
     Ok(())
+}
+
+/// Records who may sell in a new shop, if the file says so.
+async fn choose_sellers(shop: &Shop, machines: &Machines) -> Result<(), Failure> {
+    let Some(is_marketplace) = shop.marketplace else { return Ok(()) };
+    let rule = serde_json::json!({ "sellers": if is_marketplace { "anybody" } else { "approved" } });
+    let operators = members::operators([machines.me])?;
+    let put = async || operators.put_at::<serde_json::Value>(&operators.addresses[0], "/cluster/policy", &rule).await;
+    host::until(SEED_WAIT_S, put).await.map(drop)
 }
 
 /// Fills the ledger's public URL and publishable key, unless it has them.
@@ -279,7 +298,7 @@ pub async fn open(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
         let files = render::files(shop, &machines, true)?;
         files::write(run, &files)?;
         start_nginx(run, &files)?;
-        let serves = async || check_serves(shop, Some(SocketAddr::from(([127, 0, 0, 1], 443)))).await;
+        let serves = async || check_serves(shop, Some(OWN_NGINX)).await;
         host::until(START_WAIT_S, serves).await.map_err(|failure| see_journal(Part::Nginx, &failure))
     })
     .await
@@ -316,8 +335,9 @@ pub async fn own_public_certificate(run: &mut Run, shop: &Shop) -> Result<(), Fa
 
 /// Stops the parts that use the ledger and the keys. A reboot does not start them before they have their new files.
 pub fn stop_cluster() -> Result<(), Failure> {
-    let units = [Part::Payments, Part::Notifications, Part::Node].map(Part::unit);
-    host::systemctl(&[&["disable", "--now"], &units[..]].concat())
+    // The services need the node while they stop, and systemd would stop all three at once.
+    host::systemctl(&["disable", "--now", Part::Payments.unit(), Part::Notifications.unit()])?;
+    host::systemctl(&["disable", "--now", Part::Node.unit()])
 }
 
 /// Removes the keys and certificates of an earlier cluster, and keeps copies.

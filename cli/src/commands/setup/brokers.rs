@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use holdfast_events::broker::{Broker, BrokerError, Connection, ConsumerState, ledger_stream};
 use holdfast_events::dead;
@@ -27,6 +27,14 @@ const CONSUMERS_WAIT_S: u64 = 15;
 const REPLICAS_WAIT_S: u64 = 600;
 /// The time within which a broker tries its routes again.
 const ROUTES_WAIT: Duration = Duration::from_secs(35);
+
+/// The notifications service records in the ledger within this time that it has finished an event.
+const REPORT_WAIT: Duration = Duration::from_secs(10);
+/// The longest wait for the consumers to rest. Sales pause meanwhile.
+const REST_WAIT_MAX: Duration = Duration::from_secs(40);
+/// This consumer finishes an event minutes after its order, so it never rests within that wait.
+const DELAYED_CONSUMER: &str = "notifications-locks";
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Returns the name of the broker at an address. It greets with it before any login.
 pub async fn name_at(address: Ipv4Addr) -> Result<String, Failure> {
@@ -97,6 +105,28 @@ pub async fn check_may_empty(shop: &Shop, machines: &Machines) -> Result<(), Fai
 /// Returns whether a consumer may have work left among the events before `first`.
 fn waits_before(consumer: &ConsumerState, first: u64) -> bool {
     consumer.pending + consumer.ack_pending > 0 && consumer.ack_floor + 1 < first
+}
+
+/// Waits until no consumer has finished an event for so long that the ledger knows of all. Brokers that do not respond
+/// deliver nothing, so they end the wait.
+pub async fn wait_for_rest(shop: &Shop, machines: &Machines) {
+    let wait = async {
+        let connection = connect(shop, machines).await.ok()?;
+        let outbox: RowPage = members::get(machines.me, "/events/rows?after=0").await.ok()?;
+        let (mut known, mut since) = (BTreeSet::new(), Instant::now());
+        while since.elapsed() < REPORT_WAIT {
+            let mut consumers = connection.consumers(&ledger_stream(outbox.lineage)).await.ok()?;
+            consumers.retain(|consumer| consumer.name != DELAYED_CONSUMER);
+            let work: BTreeSet<_> =
+                consumers.into_iter().map(|it| (it.name, it.ack_floor, it.ack_pending, it.pending)).collect();
+            if known != work {
+                (known, since) = (work, Instant::now());
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        Some(())
+    };
+    let _ = tokio::time::timeout(REST_WAIT_MAX, wait).await;
 }
 
 /// Waits until each stream has an up-to-date replica on all three machines.

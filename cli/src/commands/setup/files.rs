@@ -1,6 +1,7 @@
 //! Writes the generated files, and replaces an operator's edits only with their consent.
 
 use std::fs;
+use std::iter::once;
 use std::path::{Path, PathBuf};
 
 use super::machines::Machines;
@@ -67,20 +68,55 @@ pub fn write(run: &mut Run, files: &[File]) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes a machine's files below a directory, which needs neither root nor the machine's users.
-pub fn write_below(directory: &Path, file: &ShopFile, machines: &Machines) -> Result<(), Failure> {
+/// Writes a machine's files below a directory, which needs neither root nor the machine's users. It replaces no other
+/// settings, because those may be the only copy of a shop's secrets.
+pub fn write_below(directory: &Path, file: ShopFile, machines: &Machines) -> Result<(), Failure> {
     let below = |path: &str| -> PathBuf { directory.join(path.trim_start_matches('/')) };
-    for File { path, text, readers, .. } in render::files(&file.shop, machines, true)? {
+    let earlier = ShopFile::read(&below(paths::SHOP_FILE)).ok();
+    let file = file.with_password(earlier.as_ref().map(|earlier| &earlier.shop))?;
+    let generated = render::files(&file.shop, machines, true)?;
+    let differs = |path: &str, text: &str| match fs::read_to_string(below(path)) {
+        // The brokers' password is added to the end of `shop.toml`.
+        Ok(found) if path == paths::SHOP_FILE => !text.starts_with(found.trim_end()),
+        Ok(found) => found != text,
+        Err(_) => below(path).exists(),
+    };
+    let mut all = once((paths::SHOP_FILE, &file.text)).chain(generated.iter().map(|it| (it.path.as_str(), &it.text)));
+    if let Some((path, _)) = all.find(|(path, text)| differs(path, text)) {
+        let other = below(path);
+        return Err(host::refused(format!("--out: {} has other settings. Name an empty directory", other.display())));
+    }
+    // This comes first, so that a repeated command finds the same password.
+    host::write(below(paths::SHOP_FILE), file.text.as_bytes(), Readers::Nobody)?;
+    for File { path, text, readers, .. } in generated {
         host::write(below(&path), text.as_bytes(), if readers == Readers::All { readers } else { Readers::Nobody })?;
         say!("{}", below(&path).display());
     }
-    host::write(below(paths::SHOP_FILE), file.text.as_bytes(), Readers::Nobody)
+    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::commands::setup::render::Part;
+    use crate::commands::setup::shop_file::example;
+
+    #[test]
+    fn a_directory_with_other_settings_is_left_as_it_is() {
+        let dir = tempfile::tempdir().unwrap();
+        let write = |text| write_below(dir.path(), ShopFile::parse(text).unwrap(), &Machines::lone("/data".into()));
+        let [own, secrets] = [paths::SHOP_FILE, paths::PAYMENTS_VARIABLES].map(|path| dir.path().join(&path[1..]));
+        let contents = || [&own, &secrets].map(|path| fs::read_to_string(path).unwrap());
+        write(example()).unwrap();
+        let first = contents();
+        write(example()).unwrap();
+        let other = example().replace("sk_live_of_yours", "sk_live_other");
+        assert!(write(other.clone()).unwrap_err().message.contains("shop.toml has other settings"));
+        assert_eq!(contents(), first);
+        fs::remove_file(&own).unwrap();
+        assert!(write(other).unwrap_err().message.contains("has other settings"));
+        assert!(!own.exists() && fs::read_to_string(&secrets).unwrap() == first[1]);
+    }
 
     #[test]
     fn the_edits_of_a_private_file_are_shown_without_values() {

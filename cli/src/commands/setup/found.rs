@@ -32,6 +32,11 @@ pub async fn new_shop(run: &mut Run, file: &ShopFile, is_confirmed: bool) -> Res
     apply::open(run, shop).await?;
     run.finish()?;
     say!("The shop is open at {}.", shop.public_url());
+    if shop.marketplace == Some(true) {
+        say!("Anybody may sell in it, until you change that at /operator/sellers.");
+    } else if shop.marketplace.is_some() || shop.stripe.is_none() || shop.is_live()? {
+        say!("Only approved accounts sell in it, so approve your own at /operator/sellers.");
+    }
     say!("Keep a copy of {} in a safe place: backups do not contain it.", paths::SHOP_FILE);
     let token = host::run(&mut host::holdfast(&["cluster", "claim-token"], &render::operator(shop, &machines)))?;
     say!("The first operator's token: {}", token.trim());

@@ -59,6 +59,7 @@ pub async fn invite(run: &mut Run, args: &InviteArgs) -> Result<(), Failure> {
         return Err(refused(certificates::without_authority()?));
     }
     apply::check_keys(run, &now).await?;
+    let was_exposed = now.exposure().is_some();
     let (machines, in_place_of) = match (args.me, args.in_place_of, &args.addresses[..]) {
         (Some(me), _, others) if now.is_lone() => {
             if !machines::is_here(me) {
@@ -70,6 +71,10 @@ pub async fn invite(run: &mut Run, args: &InviteArgs) -> Result<(), Failure> {
         (_, Some(_), _) => return Err(Failure::usage("--in-place-of replaces one of three machines by one address")),
         _ => return Err(refused("this shop has three machines: replace one with --in-place-of")),
     };
+    // A shop that has public addresses already must be able to replace a machine.
+    if let Some(exposure) = machines.exposure().filter(|_| !was_exposed) {
+        return Err(refused(exposure));
+    }
     let digest = file.shop.digest();
     let outdated = match &run.state.invited {
         None => Vec::new(),
@@ -92,7 +97,7 @@ pub async fn invite(run: &mut Run, args: &InviteArgs) -> Result<(), Failure> {
     say!("{} has all of the shop's secrets. Copy it to each new machine, and keep no other copy.", path.display());
     say!("The machines must reach each other at the TCP ports {}.", machines::PRIVATE_PORTS);
     say!("Run `holdfast setup join {FILE}` there, and then `holdfast setup admit` here.");
-    machines.exposure().inspect(|warning| say!("{warning}"));
+    machines.exposure().inspect(|warning| say!("WARNING: {warning}."));
     run.state.invited =
         Some(Invited { machines, newcomers: invitation.newcomers, in_place_of, digest, outdated, file: path });
     run.finish()
@@ -133,7 +138,11 @@ pub async fn join(run: &mut Run, path: &Path) -> Result<(), Failure> {
     }
     run.finish()?;
     say!("This machine waits. Once all new ones do, run `holdfast setup admit` where you have invited them.");
-    undo::announce(run);
+    if let Some(former) = &run.state.former
+        && former.check(false).await.is_ok()
+    {
+        undo::announce(run);
+    }
     Ok(())
 }
 
@@ -156,6 +165,7 @@ async fn start_parts(run: &mut Run, invitation: &Invitation) -> Result<(), Failu
                 run.state.former = undo::record(run)?;
             }
         }
+        run.state.former.iter_mut().for_each(|former| former.is_before_join = true);
         // The shop runs with these settings, and an outage elsewhere must not delay its repair.
         checks::trust(&mut run.state, &file.shop);
         run.state.machines = Some(machines);

@@ -101,15 +101,15 @@ impl Machines {
         std::iter::once(self.me).chain(self.others())
     }
 
-    /// Returns a warning if an address is a public one.
+    /// Describes the danger if an address is a public one.
     pub fn exposure(&self) -> Option<String> {
         // VPNs use the shared addresses of RFC 6598.
         let is_shared = |address: &Ipv4Addr| matches!(address.octets(), [100, 64..=127, ..]);
         let is_public = |it: &Ipv4Addr| !(it.is_private() || it.is_loopback() || it.is_link_local() || is_shared(it));
         self.addresses().find(is_public).map(|address| {
             format!(
-                "WARNING: {address} is not a private address. Sessions, events and the brokers' password travel between \
-                 the machines without TLS, so use a private network or a VPN."
+                "{address} is not a private address. Sessions, events and the brokers' password travel between \
+                 the machines without TLS, so use a private network or a VPN"
             )
         })
     }
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_public_address_is_warned_of() {
+    fn a_public_address_is_named() {
         let exposure =
             |other: [u8; 4]| Machines::three(host(1), &[host(2), other.into()], String::new()).unwrap().exposure();
         assert_eq!([[192, 168, 0, 3], [172, 16, 0, 3], [100, 64, 0, 3]].map(exposure), [None, None, None]);

@@ -28,7 +28,15 @@ pub fn certificate(cert: &str, key: &str) -> Result<Tls, Failure> {
 
 /// Returns a client of these machines' nodes.
 pub fn operators(addresses: impl IntoIterator<Item = Ipv4Addr>) -> Result<Operators, Failure> {
-    let tls = certificate(paths::OPERATOR_CERT, paths::OPERATOR_KEY)?;
+    operators_with([paths::OPERATOR_CERT, paths::OPERATOR_KEY, paths::CA], addresses)
+}
+
+/// Does the same with an operator's certificate in other files.
+pub fn operators_with(
+    [cert, key, ca]: [&str; 3],
+    addresses: impl IntoIterator<Item = Ipv4Addr>,
+) -> Result<Operators, Failure> {
+    let tls = tls::load(TlsFiles { cert: cert.into(), key: key.into(), ca: ca.into() })?;
     let addresses: Vec<String> = addresses.into_iter().map(|it| format!("{it}:{}", machines::OPERATOR)).collect();
     Ok(Operators::over(tls::client(Some(&tls), TIMEOUT)?, &addresses))
 }
@@ -65,6 +73,13 @@ pub async fn waiting_instance(address: Ipv4Addr) -> Option<String> {
 
 pub async fn is_ready(address: Ipv4Addr) -> bool {
     get::<StatusView>(address, "/cluster/status").await.is_ok_and(|status| status.ready)
+}
+
+/// Returns the state of a node, unless it is silent, or knows that it was removed.
+pub async fn status_of_member(operators: &Operators, address: &str) -> Option<StatusView> {
+    let status = operators.request_at(address, "/cluster/status", None::<&Value>).await.ok()?;
+    let plan = operators.query_at::<Plan>(address, "/cluster/plan", &Asked { change: None, basis: None }).await;
+    (!plan.is_err_and(|failure| failure.code == ErrorCode::Removed)).then_some(status)
 }
 
 /// Returns the advice of a node that takes no writes, because the store has sales that it lacks.

@@ -11,6 +11,7 @@ mod certificates;
 mod changes;
 mod checks;
 mod files;
+mod former;
 mod found;
 mod host;
 mod invitation;
@@ -69,7 +70,7 @@ pub struct SetupArgs {
     /// Directory of the authority that has issued the certificates of a shop that was set up by hand
     #[arg(long, conflicts_with_all = ["new", "restore"], value_name = "DIR")]
     authority: Option<PathBuf>,
-    /// Only write the configuration below this directory; needs neither root nor a network
+    /// Only write the configuration below this directory, which must have no other; needs neither root nor a network
     #[arg(long, requires = "from", conflicts_with_all = ["new", "restore", "authority"], value_name = "DIR")]
     out: Option<PathBuf>,
     /// With --out: the private addresses of three machines, beginning with the one to write for
@@ -96,7 +97,7 @@ enum SetupCommand {
     Alone(EmptyingArgs),
     /// Go back to the ledger that a restore or `join` has moved aside, with its keys and settings
     Undo,
-    /// Return to the restored ledger that `undo` has moved aside
+    /// Return to the ledger that `undo` has moved aside, also if that `undo` is unfinished
     Redo,
     /// Renew the certificates that are due; a timer runs this
     Renew,
@@ -119,8 +120,8 @@ pub async fn run(args: SetupArgs) -> Result<(), Failure> {
             Some((me, others)) => Machines::three(*me, others, paths::BROKER_DATA.into())?,
             None => Machines::lone(paths::BROKER_DATA.into()),
         };
-        machines.exposure().inspect(|warning| say_aside!("{warning}"));
-        return files::write_below(out, &ShopFile::read(from)?.with_password(None)?, &machines);
+        machines.exposure().inspect(|warning| say_aside!("WARNING: {warning}."));
+        return files::write_below(out, ShopFile::read(from)?, &machines);
     }
     let run = &mut Run::start(args.yes).await?;
     match &args.command {
@@ -176,13 +177,13 @@ async fn set_up(run: &mut Run, args: &SetupArgs) -> Result<(), Failure> {
         Some(Task::Adopt) => reopen::adopt(run, &needed(file)?).await,
         None if is_known && certificates::are_of_another_cluster() => reopen::adopt(run, &needed(file)?).await,
         _ if is_known => update::update(run, &needed(file)?).await,
-        _ if host::member()?.is_none() => found::new_shop(run, &or_asked(file)?, args.new).await,
+        _ if host::member()?.is_none() => found::new_shop(run, &or_asked(file, true)?, args.new).await,
         _ if args.new => Err(host::refused(format!("--new: {} holds a ledger already", paths::DATA))),
         _ if take_over::has_old_files() => take_over::take_over(run, file, args.authority.as_deref()).await,
-        _ => reopen::adopt(run, &or_asked(file)?).await,
+        _ => reopen::adopt(run, &or_asked(file, false)?).await,
     }
 }
 
-fn or_asked(file: Option<ShopFile>) -> Result<ShopFile, Failure> {
-    file.map_or_else(questions::ask_for_settings, Ok)?.with_password(None)
+fn or_asked(file: Option<ShopFile>, is_new: bool) -> Result<ShopFile, Failure> {
+    file.map_or_else(|| questions::ask_for_settings(is_new), Ok)?.with_password(None)
 }

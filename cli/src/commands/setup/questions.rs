@@ -64,6 +64,7 @@ fn placeholders() -> Shop {
     Shop {
         domain: "example.org".into(),
         email: "help@example.org".into(),
+        marketplace: None,
         stripe: Some(placeholder_keys("pk_live_1")),
         mail: Mail {
             server: "smtps://example.org".into(),
@@ -81,12 +82,26 @@ fn placeholders() -> Shop {
 }
 
 /// Asks for the settings. They are saved even if one is wrong, so that nobody types them twice.
-pub fn ask_for_settings() -> Result<ShopFile, Failure> {
+pub fn ask_for_settings(is_new: bool) -> Result<ShopFile, Failure> {
     say!("These settings go into {}, where you can change them.", paths::SHOP_FILE);
     let corrections = if terminal::has_person() { CORRECTIONS_MAX } else { 0 };
-    let shop = answers(corrections, terminal::ask)?;
+    let mut shop = answers(corrections, terminal::ask)?;
+    // A script's next line is its consent to a new shop, which must not open that to all sellers.
+    if is_new && terminal::has_person() {
+        shop.marketplace = is_marketplace(terminal::ask);
+    }
     changes::write(&ShopFile { text: shop.to_toml(), shop })?;
     ShopFile::read(Path::new(paths::SHOP_FILE))
+}
+
+/// Asks who may sell. `None`: there is no clear answer, so a live shop will require approved sellers.
+fn is_marketplace(mut ask: impl FnMut(&str, bool) -> Option<String>) -> Option<bool> {
+    let question = "Is this a marketplace, in which anybody may sell tickets without your approval? [yes/no]";
+    (0..=CORRECTIONS_MAX).find_map(|_| match ask(question, false)?.trim().to_lowercase().as_str() {
+        "yes" | "y" => Some(true),
+        "no" | "n" => Some(false),
+        _ => None,
+    })
 }
 
 fn answers(corrections: usize, mut ask: impl FnMut(&str, bool) -> Option<String>) -> Result<Shop, Failure> {
@@ -126,6 +141,24 @@ mod tests {
         let mut typed = typed.into_iter().map(String::from);
         let shop = answers(CORRECTIONS_MAX, |_, _| typed.next()).unwrap();
         assert!(shop == ShopFile::parse(example.clone()).unwrap().shop, "{}", shop.to_toml());
+    }
+
+    #[test]
+    fn only_a_clear_yes_makes_a_marketplace() {
+        let choice = |typed: &[&str]| {
+            let mut typed = typed.iter().map(|line| line.to_string());
+            is_marketplace(|_, _| typed.next())
+        };
+        assert_eq!([choice(&[" Yes"]), choice(&["perhaps", "n"])], [Some(true), Some(false)]);
+        assert_eq!([choice(&[]), choice(&["", "", "", "yes"])], [None, None]);
+    }
+
+    #[test]
+    fn a_file_without_a_choice_of_sellers_keeps_its_settings_and_digest() {
+        let shop = ShopFile::parse(example()).unwrap().shop;
+        assert!(!shop.to_toml().contains("marketplace"));
+        let chosen = ShopFile::of(&Shop { marketplace: Some(true), ..shop }).unwrap();
+        assert_eq!(chosen.shop.marketplace, Some(true));
     }
 
     #[test]

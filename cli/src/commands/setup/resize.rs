@@ -4,6 +4,7 @@ use holdfast_raft::membership_plan::Plan;
 
 use super::host::{self, refused};
 use super::machines::{self, Machines};
+use super::render::Part;
 use super::shop_file::{Shop, ShopFile};
 use super::state::{Invited, Run, Task};
 use super::{apply, brokers, files, members, paths, render, update};
@@ -166,6 +167,13 @@ pub async fn alone(run: &mut Run, abandons_events: bool) -> Result<(), Failure> 
     run.once("Removing the other nodes", async |_| remove_others(shop, &now).await).await?;
     if !now.is_lone() {
         say!("Sales pause while the node moves to loopback. The broker's data stays in {}.", now.broker_data);
+        // Their services cannot be stopped from here, and reach no node after the move. So they get no further work.
+        run.step("Waiting until the other machines have recorded their emails", async |_| {
+            host::systemctl(&["stop", Part::Nginx.unit()])?;
+            brokers::wait_for_rest(shop, &now).await;
+            Ok(())
+        })
+        .await?;
         run.state.machines = Some(Machines::fresh());
     }
     apply::all(run, shop).await?;

@@ -26,6 +26,9 @@ pub struct Shop {
     pub domain: String,
     /// The address that Let's Encrypt gets.
     pub email: String,
+    /// Whether anybody may sell in a new shop. `None`: the operator has not chosen.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub marketplace: Option<bool>,
     /// `None` in a shop without a payment provider, whose node has `payments = 'none'`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stripe: Option<StripeKeys>,
@@ -121,7 +124,7 @@ impl ShopFile {
             let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
             // The rest of such a message quotes the value, which may be a secret.
             let why = match error.message().starts_with("invalid type") {
-                true => "a value of the wrong type; text needs quotes",
+                true => "a value of the wrong type; text needs quotes, and true and false have none",
                 false => error.message(),
             };
             Failure::usage(format!("line {}: {why}", before.matches('\n').count() + 1))

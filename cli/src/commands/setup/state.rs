@@ -85,6 +85,9 @@ pub struct Former {
     pub registered: BTreeMap<String, String>,
     /// Whether `undo` has moved it aside, so that `redo` puts it back.
     pub is_undone: bool,
+    /// Whether this machine has joined a shop since. The way back then ends with its admission.
+    #[serde(default)]
+    pub is_before_join: bool,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -94,6 +97,7 @@ pub struct State {
     pub machines: Option<Machines>,
     /// Whether nginx serves port 443.
     pub is_open: bool,
+    /// During [`Task::Undo`], whether that is a `redo`.
     pub is_restored: bool,
     pub invited: Option<Invited>,
     /// The last restore that has begun.
@@ -113,6 +117,27 @@ pub struct State {
     pub checked: BTreeMap<String, String>,
     /// For each service, the id of the key that the cluster was given. A key that is retired is not given again.
     pub registered: BTreeMap<String, String>,
+}
+
+impl State {
+    /// Ends the way back of a `join` once this machine is a member. `admit` runs on another machine, so it cannot.
+    fn note_admission(&mut self, is_member: bool) {
+        if is_member && self.task.is_none() {
+            self.former.take_if(|former| former.is_before_join);
+        }
+    }
+
+    /// Names the unfinished task, and the ways out of it.
+    fn unfinished(&self) -> Option<String> {
+        let (command, way_back) = match self.task? {
+            Task::Undo if self.is_restored => ("holdfast setup redo", self.former.as_ref().map(|_| "undo")),
+            Task::Undo => (Task::Undo.command(), self.former.as_ref().map(|_| "redo")),
+            task => (task.command(), (task == Task::Restore).then_some("undo")),
+        };
+        let step = self.begun.as_ref().map(|step| format!(" at \"{step}\"")).unwrap_or_default();
+        let way_back = way_back.map(|word| format!(", or go back with `holdfast setup {word}`")).unwrap_or_default();
+        Some(format!("`{command}` has stopped{step}: run it again first{way_back}"))
+    }
 }
 
 pub struct Run {
@@ -137,11 +162,12 @@ impl Run {
         };
         host::until(LOCK_WAIT_S, take).await?;
         let corrupt = |error| Failure::new(Exit::Damaged, format!("{}: {error}", state_file().display()));
-        let state = match std::fs::read(state_file()) {
+        let mut state: State = match std::fs::read(state_file()) {
             Ok(json) => serde_json::from_slice(&json).map_err(corrupt)?,
             Err(error) if error.kind() == ErrorKind::NotFound => State::default(),
             Err(error) => return Err(host::failed(state_file())(error)),
         };
+        state.note_admission(host::cluster_in(paths::DATA).is_some());
         Ok(Run { state, says_yes, _lock: lock })
     }
 
@@ -165,10 +191,7 @@ impl Run {
 
     /// Fails if a task is unfinished.
     pub fn check_idle(&self) -> Result<(), Failure> {
-        let Some(task) = self.state.task else { return Ok(()) };
-        let step = self.state.begun.as_ref().map(|step| format!(" at \"{step}\"")).unwrap_or_default();
-        let way_back = if task == Task::Restore { ", or go back with `holdfast setup undo`" } else { "" };
-        Err(refused(format!("`{}` has stopped{step}: run it again first{way_back}", task.command())))
+        self.state.unfinished().map_or(Ok(()), |message| Err(refused(message)))
     }
 
     /// Records the beginning of a task, together with all changes of the state.
@@ -215,5 +238,42 @@ impl Run {
         work: impl AsyncFnOnce(&mut Run) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
         if self.state.done.contains(name) { Ok(()) } else { self.step(name, work).await }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with_former(task: Option<Task>, is_before_join: bool) -> State {
+        // Release 0.7.0 has written these fields.
+        let former = r#"{"ledger":"/a","moved_ms":1,"copies":{},"machines":null,"registered":{},"is_undone":false}"#;
+        let former = Former { is_before_join, ..serde_json::from_str(former).unwrap() };
+        State { task, former: Some(former), ..State::default() }
+    }
+
+    #[test]
+    fn an_admission_ends_only_the_way_back_of_a_join() {
+        let stays = |task, is_before_join, is_member| {
+            let mut state = with_former(task, is_before_join);
+            state.note_admission(is_member);
+            state.former.is_some()
+        };
+        assert!(!stays(None, true, true));
+        assert!(stays(None, true, false), "the machine still waits");
+        assert!(stays(Some(Task::Join), true, true), "the ledger has not been moved yet");
+        assert!(stays(None, false, true), "a restore has moved it");
+    }
+
+    #[test]
+    fn an_unfinished_undo_or_redo_names_the_other_as_its_way_back() {
+        let mut state = with_former(Some(Task::Undo), false);
+        let words =
+            |state: &State| state.unfinished().unwrap().split('`').skip(1).step_by(2).collect::<Vec<_>>().join(";");
+        assert_eq!(words(&state), "holdfast setup undo;holdfast setup redo");
+        state.is_restored = true;
+        assert_eq!(words(&state), "holdfast setup redo;holdfast setup undo");
+        state.former = None;
+        assert_eq!(words(&state), "holdfast setup redo");
     }
 }

@@ -135,6 +135,7 @@ impl Old {
         Ok(Shop {
             domain,
             email: from.rsplit('<').next().unwrap_or_default().trim_end_matches('>').into(),
+            marketplace: None,
             stripe: Some(StripeKeys {
                 publishable_key: take(&mut payments, "stripe-publishable-key")?,
                 secret_key: take_secret(&mut payments, "stripe-key")?,

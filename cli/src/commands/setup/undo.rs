@@ -1,7 +1,7 @@
 //! `holdfast setup undo`: puts back the ledger that a restore or `join` has moved aside, with its keys and settings.
 //!
 //! The present ledger is moved aside in turn. If it has been open for sales, `redo` puts it back. That is a command of its
-//! own, so that a repeated `undo` changes nothing.
+//! own, so that a repeated `undo` changes nothing. Each of the two also turns back from the other, if that is unfinished.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,10 +17,9 @@ use crate::backup::store::now_ms;
 use crate::backup::{Store, given_up};
 use crate::failure::Failure;
 
-/// What an operator must do for the buyers of a ledger that is given up. No other ledger knows of them.
-const REFUND_BUYERS: &str = "Buyers who have paid for such tickets need their money back. Where the shop goes on, run \
-                             `holdfast payments reconcile`, and refund each charge that is UnknownToLedger in Stripe's \
-                             dashboard.";
+/// What becomes of the buyers of a ledger that is given up.
+const REFUND_BUYERS: &str = "Where the shop goes on, their charges are listed at /operator/payments, where you refund them \
+                             or keep the money.";
 
 /// Describes this machine's ledger before it is moved aside, and keeps copies of its files. `None`: there is none.
 pub fn record(run: &Run) -> Result<Option<Former>, Failure> {
@@ -34,28 +33,41 @@ pub fn record(run: &Run) -> Result<Option<Former>, Failure> {
         copies.insert(paths::SHOP_FILE.into(), host::keep_copy_as(settings, paths::SHOP_FILE)?);
     }
     let (machines, registered) = (run.state.machines.clone(), run.state.registered.clone());
-    Ok(Some(Former { ledger, moved_ms: now_ms(), copies, machines, registered, is_undone: false }))
+    Ok(Some(Former {
+        ledger,
+        moved_ms: now_ms(),
+        copies,
+        machines,
+        registered,
+        is_undone: false,
+        is_before_join: false,
+    }))
+}
+
+/// Returns the ledger that was moved aside, unless it is known that it cannot start.
+fn offered(run: &Run) -> Option<&Former> {
+    run.state.former.as_ref().filter(|former| match &run.state.returning {
+        Some(returning) if run.state.task == Some(Task::Undo) => returning.cluster() != former.cluster(),
+        _ => run.state.task.is_some() || host::cluster_in(&former.ledger).is_some() && !former.has_successor(),
+    })
 }
 
 /// Names the way back, if there is a ledger to go back to.
 pub fn announce(run: &Run) {
-    if let Some(former) = &run.state.former {
-        let command = if former.is_undone { "redo" } else { "undo" };
-        say!("`holdfast setup {command}` goes back to the ledger in {}, with its keys and settings.", former.ledger);
-    }
+    let Some(former) = offered(run) else { return };
+    let command = if former.is_undone { "redo" } else { "undo" };
+    let condition = match &former.machines {
+        _ if former.is_before_join => ", until this machine is admitted",
+        Some(machines) if !machines.is_lone() => ", as long as another of its three machines has its own",
+        _ => "",
+    };
+    say!(
+        "`holdfast setup {command}` goes back to the ledger in {}, with its keys and settings{condition}.",
+        former.ledger
+    );
 }
 
 impl Former {
-    /// Returns where the ledger is. An interrupted command may not have moved it yet.
-    fn directory(&self) -> &str {
-        if host::exists(&self.ledger) { &self.ledger } else { paths::DATA }
-    }
-
-    fn settings(&self) -> Result<Shop, Failure> {
-        let path = self.copies.get(paths::SHOP_FILE).map_or(paths::SHOP_FILE, String::as_str);
-        Ok(ShopFile::read(Path::new(path))?.shop)
-    }
-
     fn put_back(&self) -> Result<(), Failure> {
         for (path, copy) in &self.copies {
             if path == paths::SHOP_FILE {
@@ -74,22 +86,26 @@ impl Former {
 
 /// Goes back, or finishes that. With `is_redo`, it goes back to a ledger that `undo` has moved aside.
 pub async fn undo(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
-    if run.state.task != Some(Task::Undo) {
+    if run.state.task != Some(Task::Undo) || run.state.is_restored != is_redo {
         let is_restored = run.state.is_restored || run.state.task == Some(Task::Restore);
-        if !run.state.former.as_ref().map_or(is_restored && !is_redo, |former| former.is_undone == is_redo) {
+        let leaves_no_shop = is_restored && !is_redo && run.state.task != Some(Task::Undo);
+        if !run.state.former.as_ref().map_or(leaves_no_shop, |former| former.is_undone == is_redo) {
             say!("There is nothing to {}.", if is_redo { "redo" } else { "undo" });
             announce(run);
-            return Ok(());
+            return if run.state.task == Some(Task::Undo) { run.check_idle() } else { Ok(()) };
         }
         begin(run, is_redo).await?;
+        announce(run);
     }
     let returning = run.state.returning.clone();
-    let former_cluster = returning.as_ref().and_then(|former| host::cluster_in(former.directory()));
-    run.once("Closing the shop", async |_| {
+    let former_cluster = returning.as_ref().and_then(Former::cluster);
+    run.once("Closing the shop", async |run| {
         reopen::close()?;
         // A node that runs would show the store again that it does.
         apply::stop_cluster()?;
-        let present = host::cluster_in(paths::DATA).filter(|present| Some(present) != former_cluster.as_ref());
+        // The ledger that an unfinished `undo` was to put back may not be in the data directory yet.
+        let present = run.state.former.as_ref().map_or_else(|| host::cluster_in(paths::DATA), Former::cluster);
+        let present = present.filter(|present| Some(present) != former_cluster.as_ref());
         let given_up = give_up(present.as_deref(), former_cluster.as_deref()).await;
         if needs_store(returning.as_ref())? { given_up } else { Ok(()) }
     })
@@ -129,7 +145,7 @@ pub async fn undo(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
 }
 
 fn remind_of_buyers(run: &Run) {
-    if let Some(left) = &run.state.former {
+    if let Some(left) = offered(run) {
         say!("Tickets that only the ledger in {} has do not admit. {REFUND_BUYERS}", left.ledger);
     }
 }
@@ -146,22 +162,26 @@ fn needs_store(former: Option<&Former>) -> Result<bool, Failure> {
 
 /// Checks that there is a way back, asks, and records the task.
 async fn begin(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
-    let is_unfinished = matches!(run.state.task, Some(Task::Restore | Task::Join));
+    let is_unfinished = matches!(run.state.task, Some(Task::Restore | Task::Join | Task::Undo));
     if !is_unfinished {
         run.check_idle()?;
     }
     let former = run.state.former.clone();
     let present = host::cluster_in(paths::DATA);
+    if let Some(former) = &former {
+        former.check(is_unfinished).await?;
+    }
     if !is_unfinished && present.is_some() && !run.machines()?.is_lone() {
         return Err(refused("this machine is one of three: first run `holdfast setup alone`"));
     }
     host::ledger_aside()?;
     match &former {
         Some(former) => {
-            check(former, is_unfinished).await?;
+            changes::show(&former.settings()?);
+            let (directory, cluster) = (former.directory(), former.cluster().unwrap_or_default());
+            say!("The ledger in {directory} is cluster {cluster}, and has no sale after {}.", time(former.moved_ms));
             // The other machines of three may be running again.
-            if former.machines.as_ref().is_none_or(Machines::is_lone) && !(run.state.is_open && found::sells(run).await)
-            {
+            if former.machines.as_ref().is_none_or(Machines::is_lone) && !sells_here(run).await? {
                 reopen::check_no_other_sells(&former.settings()?).await?;
             }
         }
@@ -177,7 +197,11 @@ async fn begin(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
         );
     }
     run.confirm("Two shops would sell the same tickets, so no other server may sell. Go back?")?;
-    let left = if is_unfinished || present.is_none() { None } else { record(run)? };
+    let left = match run.state.task {
+        Some(Task::Undo) => turned_back(run)?,
+        None if present.is_some() => record(run)?,
+        _ => None,
+    };
     run.state.former = left.map(|left| Former { is_undone: !is_redo, ..left });
     run.state.returning = former;
     run.state.invited = None;
@@ -186,18 +210,22 @@ async fn begin(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
     run.begin(Task::Undo)
 }
 
-/// Checks that a ledger and its files are still there, and describes it.
-async fn check(former: &Former, is_unfinished: bool) -> Result<(), Failure> {
-    let directory = if is_unfinished { former.directory() } else { &former.ledger };
-    let gone = |what: &str| refused(format!("{what} is gone or unreadable, so only `holdfast setup --restore` helps"));
-    let cluster = host::cluster_in(directory).ok_or_else(|| gone(&format!("the ledger in {directory}")))?;
-    former.copies.values().find(|copy| !host::exists(copy)).map_or(Ok(()), |copy| Err(gone(copy)))?;
-    if former.machines.is_none() {
-        reopen::check_is_lone(directory).await?;
+/// Returns whether visitors can buy at this machine. An `undo` that has only just begun has not closed it yet.
+async fn sells_here(run: &Run) -> Result<bool, Failure> {
+    match run.state.task {
+        Some(Task::Undo) => Ok(apply::check_serves(&own_settings()?, Some(apply::OWN_NGINX)).await.is_ok()),
+        _ => Ok(run.state.is_open && found::sells(run).await),
     }
-    changes::show(&former.settings()?);
-    say!("The ledger in {directory} is cluster {cluster}, and has no sale after {}.", time(former.moved_ms));
-    Ok(())
+}
+
+/// Describes the ledger that an unfinished `undo` was putting back, with the place at which it will be aside again.
+fn turned_back(run: &Run) -> Result<Option<Former>, Failure> {
+    let Some(returning) = run.state.returning.clone() else { return Ok(None) };
+    if host::exists(&returning.ledger) {
+        return Ok(Some(returning));
+    }
+    let is_in_place = run.state.former.as_ref().is_some_and(|other| host::exists(&other.ledger));
+    Ok(host::ledger_aside()?.filter(|_| is_in_place).map(|ledger| Former { ledger, ..returning }))
 }
 
 /// Records in the store of `shop.toml` that a cluster is given up: for `former` if that is of the same shop, and

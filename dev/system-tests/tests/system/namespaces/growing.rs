@@ -13,6 +13,7 @@ pub fn join(servers: &mut Servers, guides: &Guides, inviting: Server, new: Serve
 }
 
 fn grow(servers: &mut Servers, guides: &Guides) {
+    servers.on(FIRST, &format!("fails_with 'not a private' {}", guides.invite.replace("10.0.0.3", "203.0.113.3")));
     servers.on(FIRST, &guides.invite.replace("10.0.0.3", "10.0.0.33"));
     let second = join(servers, guides, FIRST, SECOND, "");
     servers.on(FIRST, &format!("restarts 0 {}fails_with 'earlier invitation' {}", guides.invite, guides.admit));

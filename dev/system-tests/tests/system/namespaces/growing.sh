@@ -90,6 +90,13 @@ nothing_is_lost() {
     [ "$(emails_with_tickets buyer | wc -l)" = 1 ]
 }
 
+# Checks that no two emails have one Message-ID. The last buyer's email shows that the older events were delivered again.
+no_email_is_repeated() {
+    sales_go_on
+    nothing_is_lost
+    [ -z "$(grep -ih '^Message-ID:' mails/*.eml | sort | uniq -d)" ]
+}
+
 take_leadership() {
     holdfast cluster transfer "$1:4000" || holdfast cluster status | grep "leader.* $1:4000"
 }

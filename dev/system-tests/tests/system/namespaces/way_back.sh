@@ -77,3 +77,28 @@ is_interrupted_at_once() {
     HOLDFAST_SETUP_KILL_ONCE=$(mktemp) fails_with 'Sales after' holdfast setup --restore
     fails_with 'holdfast setup undo' holdfast setup
 }
+
+# Kills `undo` before it has moved a ledger, between its two moves, and after them. Each time, `redo` opens the shop again.
+turns_back_from_each_step_of_undo() {
+    local present step checkpoints
+    present=$(cluster)
+    for step in 'after the beginning' 'after: Moving the present ledger aside' 'after: Starting the node'; do
+        checkpoints=$(mktemp)
+        until grep -qx "$step" "$checkpoints"; do
+            HOLDFAST_SETUP_KILL_ONCE=$checkpoints holdfast setup undo --yes || [ $? = 137 ]
+        done
+        fails_with 'holdfast setup redo' holdfast setup
+        holdfast setup redo --yes
+        [ "$(cluster)" = "$present" ]
+        eventually here /readyz --fail
+    done
+}
+
+refuses_a_corrupt_ledger() {
+    local former
+    former=$(holdfast setup redo | grep -o '/var/lib/holdfast.aside-[0-9]*')
+    mv "$former/log" lost-log
+    restarts 0 fails_with 'cannot start' holdfast setup undo --yes
+    here /readyz --fail
+    mv lost-log "$former/log"
+}
