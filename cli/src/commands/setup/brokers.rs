@@ -36,17 +36,37 @@ const REST_WAIT_MAX: Duration = Duration::from_secs(40);
 const DELAYED_CONSUMER: &str = "notifications-locks";
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Returns the name of the broker at an address. It greets with it before any login.
+/// Returns the name of the broker at an address.
 pub async fn name_at(address: Ipv4Addr) -> Result<String, Failure> {
+    greeting_at(address, "server_name").await
+}
+
+/// Fails if the broker at an address is too old for a cluster, which would take no events once it begins empty.
+pub async fn check_may_cluster(address: Ipv4Addr) -> Result<(), Failure> {
+    let version = greeting_at(address, "version").await?;
+    match is_too_old(&version) {
+        true => Err(refused(format!(
+            "the broker at {address} is NATS {version}, and three machines need 2.10 or later, which Debian 13 has"
+        ))),
+        false => Ok(()),
+    }
+}
+
+fn is_too_old(version: &str) -> bool {
+    version.split('.').map_while(|number| number.parse::<u32>().ok()).lt([2, 10])
+}
+
+/// Returns a field of the greeting that a broker sends before any login.
+async fn greeting_at(address: Ipv4Addr, field: &str) -> Result<String, Failure> {
     let greeting = async {
         let stream = TcpStream::connect((address, machines::BROKER)).await.ok()?;
         let mut line = String::new();
         BufReader::new(stream.take(GREETING_BYTES_MAX)).read_line(&mut line).await.ok()?;
         let info: Value = serde_json::from_str(line.strip_prefix("INFO ")?).ok()?;
-        info["server_name"].as_str().map(String::from)
+        info[field].as_str().map(String::from)
     };
-    let name = tokio::time::timeout(TIMEOUT, greeting).await.ok().flatten();
-    name.ok_or_else(|| Failure::unreachable(format!("no broker responds at {address}:{}", machines::BROKER)))
+    let text = tokio::time::timeout(TIMEOUT, greeting).await.ok().flatten();
+    text.ok_or_else(|| Failure::unreachable(format!("no broker responds at {address}:{}", machines::BROKER)))
 }
 
 /// Fails unless the new machines can connect to a lone one. Their brokers keep trying its port for routes, at which
@@ -164,6 +184,11 @@ fn replicas(report: &Value, stream: &str) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn three_machines_need_nats_2_10() {
+        assert_eq!(["2.9.10", "2.10.0", "2.15.1-RC.1", "3.0.0"].map(is_too_old), [true, false, false, false]);
+    }
 
     #[test]
     fn only_unfinished_events_before_the_outbox_would_be_lost() {

@@ -15,7 +15,7 @@ use super::paths;
 use super::render::Readers;
 use super::variables::Variables;
 use crate::data_dir::offline;
-use crate::failure::{ErrorCode, Failure};
+use crate::failure::{ErrorCode, Exit, Failure};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// For tests: names a file with the checkpoints at which `setup` was killed. It kills itself at any other.
@@ -191,7 +191,9 @@ pub fn run(command: &mut Command) -> Result<String, Failure> {
     let line = words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ");
     let output = command.stdin(Stdio::null()).output().map_err(failed(&line))?;
     if !output.status.success() {
-        return Err(Failure::failed(format!("`{line}` has failed: {}", String::from_utf8_lossy(&output.stderr))));
+        let message = format!("`{line}` has failed: {}", String::from_utf8_lossy(&output.stderr));
+        let is_refusal = command.get_program() == paths::PROGRAM && output.status.code() == Some(Exit::Refused as i32);
+        return Err(if is_refusal { refused(message) } else { Failure::failed(message) });
     }
     checkpoint(&line);
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())

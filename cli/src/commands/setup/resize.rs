@@ -41,6 +41,12 @@ pub async fn admit(run: &mut Run, abandons_events: bool) -> Result<(), Failure> 
     if run.state.task.is_none() {
         check_invited(shop, &now, &invited).await?;
         if now.is_lone() {
+            for address in invited.newcomers.iter().chain([&now.me]) {
+                // This machine's broker may be down if its events are given up.
+                if *address != now.me || !abandons_events {
+                    brokers::check_may_cluster(*address).await?;
+                }
+            }
             brokers::check_reached_from(invited.machines.me, &invited.newcomers).await?;
             if !abandons_events {
                 brokers::check_may_empty(shop, &now).await?;
