@@ -17,6 +17,8 @@ use futures_util::future::BoxFuture;
 
 /// The name prefix of the ledger's streams. The lineage follows as four hex digits.
 const LEDGER_STREAM_PREFIX: &str = "LEDGER_V1_";
+/// How long the ledger's streams keep an event.
+pub const EVENT_AGE_MAX: Duration = Duration::from_secs(14 * 24 * 3_600);
 /// The stream of events that could not be handled, and of their replays.
 pub const DEAD_STREAM: &str = "LEDGER_DEAD";
 
@@ -99,7 +101,7 @@ impl StreamSettings {
         StreamSettings {
             name: ledger_stream(lineage),
             subjects: vec![crate::wire::SUBJECTS.into()],
-            max_age: Duration::from_secs(14 * 24 * 3_600),
+            max_age: EVENT_AGE_MAX,
             duplicate_window: Duration::from_secs(120),
             first_seq,
             append_only: true,
@@ -270,6 +272,16 @@ pub trait Connection: Send + Sync + 'static {
     /// Returns the number of servers that hold a replica of the stream.
     fn replicas<'a>(&'a self, _stream: &'a str) -> BoxFuture<'a, Result<usize, BrokerError>> {
         Box::pin(std::future::ready(Ok(1)))
+    }
+
+    /// Returns why this broker cannot begin a stream at a later event, as a restored shop needs, and what to do.
+    fn flaw(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Returns the number of messages above which a stream drops its oldest, whatever their age.
+    fn messages_max(&self) -> u64 {
+        u64::MAX
     }
 
     /// Deletes a stream with its consumers. Returns whether it existed.

@@ -122,6 +122,7 @@ const ABSENCES: &[Absence] = &[
         except: &[
             // The names of its log lines.
             "cli/src/lib.rs",
+            "events/src/nats/beginning.rs",
             "events/src/nats/stats.rs",
             "events/src/nats/login.rs",
             "events/src/nats/mod.rs",

@@ -11,7 +11,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
-use holdfast_events::broker::{BrokerError, Connection, Message, Stored, ledger_stream};
+use holdfast_events::broker::{BrokerError, Connection, EVENT_AGE_MAX, Message, Stored, StreamState, ledger_stream};
 use holdfast_events::wire::{self, header};
 use holdfast_ledger::event::Event;
 use serde::{Deserialize, Serialize};
@@ -23,6 +23,8 @@ use crate::outbox::Outbox;
 pub const NAMED_MAX: usize = 100;
 /// The number of rows, and of messages, that are read at once.
 const PAGE_ROWS: u64 = 100;
+/// How far the broker's clock may be ahead of ledger time.
+const CLOCKS_APART_MAX: Duration = Duration::from_secs(3_600);
 
 /// The compared parts of an event.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +35,9 @@ pub struct Row {
     pub lineage: u16,
     /// XXH3-128 of subject and body, in hex.
     pub hash: String,
+    /// Ledger time, in milliseconds since the Unix epoch.
+    #[serde(default)]
+    pub time_ms: u64,
 }
 
 impl Row {
@@ -45,6 +50,7 @@ impl Row {
             id: id.unwrap_or_default(),
             lineage: event.lineage,
             hash: hash(&published.subject, &published.body),
+            time_ms: event.time_ms,
         }
     }
 }
@@ -62,6 +68,9 @@ pub struct RowPage {
     /// The number of the last event.
     pub last: u64,
     pub rows: Vec<Row>,
+    /// Ledger time, in milliseconds since the Unix epoch.
+    #[serde(default)]
+    pub now_ms: u64,
 }
 
 /// An outbox, possibly of another machine.
@@ -82,6 +91,7 @@ impl<O: Outbox> Rows for OutboxRows<'_, O> {
             first: rows.stats.first,
             last: rows.stats.last,
             rows: rows.events.iter().map(|event| Row::of_event(event, &cluster)).collect(),
+            now_ms: rows.stats.now_ms,
         })
     }
 }
@@ -160,8 +170,27 @@ pub async fn check(rows: &impl Rows, connection: &dyn Connection) -> Result<Repo
     let stream = ledger_stream(stats.lineage);
     let state = connection.state(&stream).await?.ok_or_else(|| BrokerError::NoStream(stream.clone()))?;
     let from = state.first.max(stats.first.min(state.last + 1));
-    let report = compare(rows, connection, &stream, from..=state.last, Duration::ZERO).await?;
+    let mut report = compare(rows, connection, &stream, from..=state.last, Duration::ZERO).await?;
+    if let Some(row) = lost_before(rows, connection, state).await? {
+        report.missing += 1;
+        report.name(row.seq, &format!("{} is missing, with all events before it", row.id));
+    }
     Ok(Report { waiting: stats.last.saturating_sub(state.last), ..report })
+}
+
+/// Returns the event just before a stream's first, if the outbox has it and the stream had no reason to drop it.
+pub(crate) async fn lost_before(
+    rows: &impl Rows,
+    connection: &dyn Connection,
+    state: StreamState,
+) -> Result<Option<Row>, CheckError> {
+    if state.first <= 1 || (state.last + 1).saturating_sub(state.first) >= connection.messages_max() {
+        return Ok(None);
+    }
+    let RowPage { lineage, now_ms, rows, .. } = rows.page(state.first - 2).await.map_err(CheckError::Outbox)?;
+    let age = |row: &Row| Duration::from_millis(now_ms.saturating_sub(row.time_ms));
+    let before = rows.into_iter().next().filter(|row| (row.seq + 1, row.lineage) == (state.first, lineage));
+    Ok(before.filter(|row| age(row) + CLOCKS_APART_MAX < EVENT_AGE_MAX))
 }
 
 /// Compares the messages with these `numbers`, and waits for `pause` after each page.

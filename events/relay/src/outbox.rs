@@ -24,6 +24,8 @@ pub struct OutboxStats {
     pub losses: u32,
     /// The number of waiting events above which an alert is raised.
     pub waiting_soft_max: u64,
+    /// Ledger time, in milliseconds since the Unix epoch.
+    pub now_ms: u64,
 }
 
 /// Some rows, and the log index of the state from which they were read.
@@ -100,6 +102,7 @@ impl NodeOutbox {
                 acked: meta.outbox_acked,
                 losses: meta.outbox_losses,
                 waiting_soft_max: meta.policy.outbox_events_soft_max,
+                now_ms: meta.now_ms,
             };
             Ok(Rows { events, stats, index: meta.index.max(applied) })
         };

@@ -30,6 +30,8 @@ pub struct Following {
     pub replicas: usize,
     /// The servers that hold a replica of it, and are down.
     pub servers_down: Vec<String>,
+    /// Why the broker could not serve a restored shop.
+    pub flaw: Option<&'static str>,
     /// Its durable consumers, by name.
     pub consumers: Vec<ConsumerState>,
     /// The number of dead letters, by consumer.
@@ -86,6 +88,6 @@ impl Overview {
         let replicas = connection.replicas(&name).await?;
         let servers_down = connection.servers_down(&name).await?;
         let stream = connection.state(&name).await?.map(|state| (name, state));
-        Ok(Following { stream, replicas, servers_down, consumers, dead_letters })
+        Ok(Following { stream, replicas, servers_down, flaw: connection.flaw(), consumers, dead_letters })
     }
 }

@@ -130,6 +130,16 @@ impl Memory {
         self.shared.news.notify_waiters();
     }
 
+    /// Loses all messages of a stream and keeps its last number, as NATS 2.10.0 to 2.10.27 can at a restart
+    /// (<https://github.com/nats-io/nats-server/pull/6753>). Its consumers count them as acknowledged. Connections break.
+    pub fn lose_beginning(&self, stream: &str) {
+        let mut inner = self.shared.lock();
+        inner.streams.get_mut(stream).into_iter().for_each(Stream::purge);
+        inner.generation += 1;
+        drop(inner);
+        self.shared.news.notify_waiters();
+    }
+
     /// Loses one message of a stream and keeps the later ones, as after a restart with a corrupt file. Connections break.
     pub fn lose(&self, stream: &str, seq: u64) {
         let mut inner = self.shared.lock();
@@ -261,6 +271,10 @@ impl Connection for MemoryConnection {
             let stream = inner.streams.entry(settings.name.clone()).or_insert_with(|| Stream::new(settings.clone()));
             Ok(stream.state())
         })
+    }
+
+    fn messages_max(&self) -> u64 {
+        self.shared.messages_max as u64
     }
 
     fn remove<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<bool, BrokerError>> {

@@ -138,6 +138,15 @@ impl Stream {
         self.place(seq).ok().and_then(|at| self.kept.remove(at)).is_some()
     }
 
+    /// Removes all messages, and moves every consumer behind them.
+    pub fn purge(&mut self) {
+        self.kept.clear();
+        for consumer in self.consumers.values_mut() {
+            consumer.next = self.last + 1;
+            consumer.pending.clear();
+        }
+    }
+
     /// Loses the last `count` messages and their ids, as if they had never arrived.
     pub fn lose_newest(&mut self, count: u64) {
         for _ in 0..count {

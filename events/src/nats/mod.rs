@@ -1,13 +1,13 @@
 //! NATS JetStream.
 //!
-//! Two generations of servers work. Since 2.10 a stream can start at a number. An older server (Debian's 2.9.10)
-//! ignores that. There a stream can be created only while the outbox still has event 1; otherwise the relay reports it.
-//! Both have everything else that is used here.
+//! A single server may be as old as Debian 12's 2.9.10. A cluster needs 2.10 for a stream that begins above event 1.
+//! Older ones crash when they restart after its creation, or its replicas disagree about the last number.
 //!
 //! A connection that was lost once fails every later call, although the client tries once to reconnect, which cannot be
 //! turned off. The caller opens another connection and reads the stream's state again, so nothing in flight continues
 //! unnoticed. JetStream acknowledges before it syncs, so acknowledged messages may have been lost by then.
 
+mod beginning;
 mod choice;
 mod login;
 mod pull;
@@ -141,9 +141,8 @@ impl Nats {
             None => (options, server.clone()),
         };
         let client = options.connect(target).await.map_err(|error| no_connection(server, &error))?;
-        let numbers_streams = client.is_server_compatible(2, 10, 0);
         let context = ContextBuilder::new().timeout(REQUEST_TIMEOUT).ack_timeout(REQUEST_TIMEOUT).build(client);
-        Ok(NatsConnection { context, numbers_streams, is_lost })
+        Ok(NatsConnection { context, is_lost })
     }
 }
 
@@ -193,8 +192,6 @@ impl Broker for Nats {
 #[derive(Clone)]
 struct NatsConnection {
     context: Context,
-    /// The server supports `first_seq`.
-    numbers_streams: bool,
     is_lost: watch::Receiver<bool>,
 }
 
@@ -335,6 +332,13 @@ fn message(subject: &str, headers: Option<&HeaderMap>, body: bytes::Bytes) -> Me
 }
 
 impl Connection for NatsConnection {
+    fn flaw(&self) -> Option<&'static str> {
+        let client = self.context.client();
+        (client.server_info().cluster.is_some() && !client.is_server_compatible(2, 10, 0)).then_some(
+            "a cluster of NATS 2.9 takes no events after a restore or a loss of its data: upgrade it to 2.10 or later",
+        )
+    }
+
     fn streams(&self) -> BoxFuture<'_, Result<Vec<String>, BrokerError>> {
         within(CALL_TIMEOUT, self.names()).boxed()
     }

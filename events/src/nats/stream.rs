@@ -8,8 +8,8 @@ use async_nats::jetstream::stream::{
 };
 use serde::Deserialize;
 
-use super::{ApiResponse, EMPTY, NatsConnection, message, with_cause, within};
-use crate::broker::{BrokerError, Stored, StreamSettings, StreamState, lineage_of};
+use super::{ApiResponse, EMPTY, NatsConnection, beginning, message, with_cause, within};
+use crate::broker::{BrokerError, Connection, Stored, StreamSettings, StreamState, lineage_of};
 
 /// The replica counts to try, highest first. A cluster allows as many replicas as it has servers.
 const REPLICAS: [usize; 3] = [5, 3, 1];
@@ -21,7 +21,7 @@ const QUORUM_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// JetStream's response to a request that has no other result.
 #[derive(Deserialize)]
-struct Success {
+pub(super) struct Success {
     success: bool,
 }
 
@@ -67,22 +67,22 @@ impl NatsConnection {
             Some(info) => self.with_all_copies(info).await,
             None => self.make(settings).await?,
         };
-        match unfit(settings, &info.config) {
-            Some(what) => Err(BrokerError::Misconfigured(format!("stream {}: {what}", settings.name))),
-            None => Ok(state(&info)),
+        if let Some(what) = unfit(settings, &beginning::finished(settings, &info.config)) {
+            return Err(BrokerError::Misconfigured(format!("stream {}: {what}", settings.name)));
         }
+        if settings.append_only && !info.config.deny_purge {
+            return Ok(state(&self.begin_at(settings, info).await?));
+        }
+        Ok(state(&info))
     }
 
     async fn make(&self, settings: &StreamSettings) -> Result<Info, BrokerError> {
-        if settings.first_seq > 1 && !self.numbers_streams {
-            return Err(BrokerError::Misconfigured(format!(
-                "stream {} has to begin with message {}, which NATS can from 2.10 on: this server is older",
-                settings.name, settings.first_seq
-            )));
+        if let Some(flaw) = self.flaw().filter(|_| settings.first_seq > 1) {
+            return Err(BrokerError::Misconfigured(flaw.into()));
         }
         let mut last = None;
         for replicas in REPLICAS {
-            let config = config(settings, replicas);
+            let config = self.unfinished(settings, config(settings, replicas));
             let subject = format!("STREAM.CREATE.{}", settings.name);
             let mut made = self.api_request(subject.clone(), Some(&config)).await?;
             if matches!(made, ApiResponse::Code(ErrorCode::STREAM_SUBJECT_OVERLAP, _)) {
@@ -121,9 +121,9 @@ impl NatsConnection {
         info
     }
 
-    async fn update(&self, config: &Config) -> Result<(), BrokerError> {
+    pub(super) async fn update(&self, config: &Config) -> Result<Info, BrokerError> {
         match self.api_request::<Info>(format!("STREAM.UPDATE.{}", config.name), Some(config)).await? {
-            ApiResponse::Good(_) => Ok(()),
+            ApiResponse::Good(info) => Ok(info),
             ApiResponse::Code(_, error) => Err(error),
         }
     }
@@ -213,7 +213,6 @@ fn config(settings: &StreamSettings, replicas: usize) -> Config {
         max_age: settings.max_age,
         duplicate_window: settings.duplicate_window,
         num_replicas: replicas,
-        first_sequence: (settings.first_seq > 1).then_some(settings.first_seq),
         deny_delete: settings.append_only,
         deny_purge: settings.append_only,
         ..Config::default()

@@ -320,7 +320,6 @@ async fn the_broker_in_memory_conforms() {
 async fn both_versions_of_nats_conform() {
     for version in VERSIONS {
         let Some(server) = Server::start(version).await else { continue };
-        // The older server cannot let a stream begin at another number.
-        conforms(server.broker(), if version == VERSIONS[0] { 41 } else { 1 }).await;
+        conforms(server.broker(), 41).await;
     }
 }

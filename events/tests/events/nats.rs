@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_events::broker::{Broker, Message, SharedBroker, ledger_stream};
+use holdfast_events::broker::{Broker, BrokerError, Message, SharedBroker, StreamSettings, StreamState, ledger_stream};
 use holdfast_events::nats::Nats;
+use holdfast_measure::ports::free_addresses;
 use holdfast_measure::wait::until;
 use holdfast_relay::publisher::{Phase, Settings};
 
-use super::servers::{Server, VERSIONS, copy_directory};
+use super::servers::{Server, VERSIONS, cluster_of, copy_directory};
 use super::support::{Ledger, is_complete, quick, relay};
 
 fn patient() -> Settings {
@@ -75,18 +76,54 @@ async fn a_wiped_or_restored_broker_is_filled_again() {
         ledger.trim(300);
         server.start_again().await;
         ledger.emit_tickets(10);
-        if version != VERSIONS[0] {
-            until("the error names the missing feature", async || {
-                let trouble = relay.relay.status().trouble.unwrap_or_default();
-                trouble.contains("has to begin with message 300, which NATS can from 2.10 on")
-            })
-            .await;
-            continue;
-        }
         relay.has_published(1_030).await;
         is_complete(&ledger, &broker).await;
         let state = broker.connect().await.unwrap().state(&ledger_stream(0)).await.unwrap().expect("created again");
         assert_eq!(state.first, 300, "{version}: numbers do not change");
+
+        drop(relay);
+        server.kill();
+        server.start_again().await;
+        is_complete(&ledger, &broker).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
+async fn a_stream_whose_creation_was_interrupted_is_finished() {
+    for version in VERSIONS {
+        let Some(server) = Server::start(version).await else { continue };
+        let jetstream = async_nats::jetstream::new(async_nats::connect(server.url()).await.expect("a server"));
+        let config = async_nats::jetstream::stream::Config {
+            name: ledger_stream(0),
+            subjects: vec!["ledger.v1.>".into()],
+            deny_delete: true,
+            max_bytes: 1,
+            ..Default::default()
+        };
+        let stream = jetstream.create_stream(config).await.expect("a stream");
+        let connection = server.broker().connect().await.expect("a connection");
+        let state = connection.ensure(&StreamSettings::ledger(0, 300)).await;
+        assert_eq!(state, Ok(StreamState { first: 300, last: 299 }), "{version}");
+        let message = Message { subject: "ledger.v1.test".into(), headers: Vec::new(), body: "hello".into() };
+        assert_eq!(connection.publish(&ledger_stream(0), message, Some(299)).await.expect("sent").await, Ok(300));
+        assert!(stream.purge().await.is_err(), "{version}: purges are denied from now on");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
+async fn only_a_cluster_of_the_old_version_cannot_begin_a_stream_late() {
+    for version in VERSIONS {
+        let listeners = free_addresses::<3>().expect("free ports");
+        let Some(servers) = cluster_of(version, listeners, [listeners; 3], listeners).await else { continue };
+        let connection = servers[0].broker().connect().await.expect("a connection");
+        let expected = match connection.flaw() {
+            Some(flaw) => Err(BrokerError::Misconfigured(flaw.into())),
+            None => Ok(StreamState { first: 300, last: 299 }),
+        };
+        assert_eq!(expected.is_ok(), version == VERSIONS[0]);
+        until(version, async || connection.ensure(&StreamSettings::ledger(0, 300)).await == expected).await;
     }
 }
 

@@ -7,10 +7,10 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::broker::{
-    Acknowledged, Broker, BrokerError, Connection, ConsumerState, DEAD_STREAM, Message, Pull, PullSettings,
-    SharedBroker, StartAt, Stored, StreamSettings, StreamState, ledger_stream,
+    Acknowledged, Broker, BrokerError, Connection, ConsumerState, DEAD_STREAM, EVENT_AGE_MAX, Message, Pull,
+    PullSettings, SharedBroker, StartAt, Stored, StreamSettings, StreamState, ledger_stream,
 };
-use holdfast_events::memory::Faults;
+use holdfast_events::memory::{Faults, Memory};
 use holdfast_events::wire::publish;
 use holdfast_measure::wait::until;
 use holdfast_relay::outbox::Outbox;
@@ -82,6 +82,35 @@ async fn lost_events_are_published_again_under_the_same_numbers() {
     relay.has_published(640).await;
     is_complete(&ledger, &broker).await;
     assert_eq!(memory.messages(&ledger_stream(0)).first().map(|stored| stored.seq), Some(400), "numbers stay");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stream_that_has_lost_its_beginning_before_its_age_is_filled_again() {
+    let day = Duration::from_secs(86_400);
+    for (age, is_lost) in [(EVENT_AGE_MAX - day, true), (EVENT_AGE_MAX, false)] {
+        let (older, (memory, broker), stream) = (Ledger::new(1), memory(1), ledger_stream(1));
+        older.emit_tickets(20);
+        let ledger = older.restored(1);
+        ledger.emit_tickets(10);
+        relay(&ledger, &broker, quick()).has_published(30).await;
+        ledger.advance(age);
+        memory.lose_beginning(&stream);
+        assert_eq!(compared(&ledger, &broker).await.is_clean(), !is_lost);
+        ledger.emit_tickets(1);
+        relay(&ledger, &broker, quick()).has_published(31).await;
+        assert_eq!(memory.messages(&stream)[0].seq, if is_lost { 21 } else { 31 });
+        is_complete(&ledger, &broker).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stream_that_is_full_has_lost_nothing() {
+    let (ledger, memory) = (Ledger::new(1), Memory::new(1, 10));
+    ledger.emit_tickets(30);
+    let relay = relay(&ledger, &(Arc::new(memory) as SharedBroker), quick());
+    relay.has_published(30).await;
+    tokio::time::sleep(10 * quick().stream_poll_interval).await;
+    assert_eq!(relay.relay.status().errors, 0);
 }
 
 #[tokio::test(start_paused = true)]

@@ -52,7 +52,16 @@ pub async fn cluster_with_routes(
     routes: [[SocketAddr; 3]; 3],
     advertised: [SocketAddr; 3],
 ) -> Option<Vec<Server>> {
-    let program = installed(VERSIONS[0])?;
+    cluster_of(VERSIONS[0], listeners, routes, advertised).await
+}
+
+pub async fn cluster_of(
+    version: &str,
+    listeners: [SocketAddr; 3],
+    routes: [[SocketAddr; 3]; 3],
+    advertised: [SocketAddr; 3],
+) -> Option<Vec<Server>> {
+    let program = installed(version)?;
     let member = |at: usize| {
         let flags = [
             ["--name".to_string(), format!("server-{at}")],

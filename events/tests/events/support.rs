@@ -39,11 +39,20 @@ struct Inner {
     acked: u64,
     losses: u32,
     leads: bool,
+    now_ms: u64,
 }
 
 impl Ledger {
     pub fn new(cluster: u128) -> Ledger {
-        let inner = Inner { events: Vec::new(), first: 1, lineage: 0, acked: 0, losses: 0, leads: true };
+        let inner = Inner {
+            events: Vec::new(),
+            first: 1,
+            lineage: 0,
+            acked: 0,
+            losses: 0,
+            leads: true,
+            now_ms: 1_700_000_000_000,
+        };
         Ledger(Arc::new(Shared { cluster, inner: Mutex::new(inner), news: Notify::new() }))
     }
 
@@ -67,7 +76,7 @@ impl Ledger {
                 seq,
                 lineage: inner.lineage,
                 index: seq,
-                time_ms: 1_700_000_000_000,
+                time_ms: inner.now_ms,
                 event_type,
                 entity,
                 version,
@@ -98,6 +107,10 @@ impl Ledger {
 
     pub fn acked(&self) -> u64 {
         self.with(|inner| inner.acked)
+    }
+
+    pub fn advance(&self, time: Duration) {
+        self.with(|inner| inner.now_ms += time.as_millis() as u64);
     }
 
     pub fn set_leads(&self, leads: bool) {
@@ -169,6 +182,7 @@ impl Outbox for Ledger {
                 acked: inner.acked,
                 losses: inner.losses,
                 waiting_soft_max: 1_000_000,
+                now_ms: inner.now_ms,
             },
             index: inner.events.len() as u64,
         }))

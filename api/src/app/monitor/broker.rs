@@ -12,6 +12,7 @@ use holdfast_raft::spares::Replicas;
 use super::members;
 use crate::app::App;
 use crate::app::observations::RESTART_MAX;
+use crate::app::stage::Stage;
 
 /// Each check opens a connection.
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
@@ -23,6 +24,7 @@ struct Findings {
     /// Why this node's broker is not the cluster's.
     cause: Option<&'static str>,
     servers_down: Vec<String>,
+    flaw: Option<&'static str>,
     replicas: Replicas,
 }
 
@@ -31,7 +33,7 @@ pub(super) async fn watch(app: &App) {
     loop {
         let findings = inspect(app).await;
         app.node.note_replicas(findings.as_ref().map(|it| it.replicas));
-        let Findings { cause, servers_down, .. } = findings.unwrap_or_default();
+        let Findings { cause, servers_down, flaw, .. } = findings.unwrap_or_default();
         let leads = app.node.stats().leads;
         let may_lead = !leads && members::voters(&app.node).contains(&app.node.status().node_id);
         let differs = cause.filter(|_| may_lead).map(|cause| {
@@ -47,6 +49,8 @@ pub(super) async fn watch(app: &App) {
                 servers_down.join(", ")
             )
         });
+        let outdated = flaw.filter(|_| leads && app.stage() != Stage::Local);
+        let degraded = degraded.or(outdated.map(|flaw| format!("A further failure may stop emails, because {flaw}.")));
         app.observe(ProblemKind::BrokerDegraded, RESTART_MAX, degraded);
         tokio::time::sleep(CHECK_INTERVAL).await;
     }
@@ -65,5 +69,5 @@ async fn inspect(app: &App) -> Option<Findings> {
     let cause = (!has_all).then_some("this node's --nats names another broker than the leader's");
     let all = if has_all { found.replicas } else { 0 };
     let replicas = Replicas { up: all.saturating_sub(found.servers_down.len()), all };
-    Some(Findings { cause, servers_down: found.servers_down, replicas })
+    Some(Findings { cause, servers_down: found.servers_down, flaw: found.flaw, replicas })
 }

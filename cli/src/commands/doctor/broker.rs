@@ -1,8 +1,9 @@
-//! Checks that the NATS servers accept this node and have JetStream.
+//! Checks that the NATS servers accept this node, have JetStream, and could serve it after a restore.
 
 use std::time::Duration;
 
 use super::finding::Finding;
+use crate::failure::Failure;
 use crate::node::event_broker::EventBroker;
 use crate::node::settings::Resolved;
 
@@ -17,9 +18,15 @@ pub async fn check(settings: &Resolved) -> Option<Finding> {
         Ok(broker) => broker?,
         Err(failure) => return Some(Finding::failed(CHECK, &failure, "correct the URLs or the credentials file")),
     };
-    let listed = tokio::time::timeout(TIMEOUT, async { broker.connect().await?.streams().await }).await;
-    let found = match listed {
-        Ok(Ok(streams)) => {
+    let list = async {
+        let connection = broker.connect().await?;
+        connection.streams().await.map(|streams| (streams, connection.flaw()))
+    };
+    let found = match tokio::time::timeout(TIMEOUT, list).await {
+        Ok(Ok((_, Some(flaw)))) => {
+            return Some(Finding::failed(CHECK, &Failure::cannot_start(flaw), "Debian 13 has NATS 2.10"));
+        }
+        Ok(Ok((streams, None))) => {
             return Some(Finding::good(CHECK, format!("JetStream responds; streams: {}", streams.len())));
         }
         Ok(Err(error)) => error.to_string(),

@@ -9,6 +9,7 @@
 //! against the outbox. It then publishes from L + 1 with a bounded window in flight. Any error discards the window, and
 //! a new session reads L again. So a broker that was wiped or restored is repopulated from the outbox, under the same
 //! numbers. The relay first reports such a loss to the ledger, which then retains these rows until the stream has them.
+//! A stream that has lost its first events before their age is replaced in the same way.
 //! The relay never guesses: if the stream is ahead of the ledger or has different events, it stops until an operator
 //! intervenes. A gap further back does not stop it: each session looks for those while it publishes, and reports them.
 //!
@@ -91,6 +92,9 @@ enum RelayError {
     /// The stream has lost events that it had acknowledged, and the ledger has recorded the loss.
     #[error("the stream has lost its events after {0}; republishing them")]
     Lost(u64),
+    /// The stream had lost events at its beginning before their age, and was removed.
+    #[error("the stream has lost its events up to {0}; republishing them")]
+    LostBeginning(u64),
     /// The outbox has changed under the session: a new lineage has begun, rows were dropped, or a loss was recorded.
     #[error("the outbox changed during the session")]
     OutboxChanged,
@@ -154,9 +158,10 @@ impl<O: Outbox> Relay<O> {
                 RelayError::NotLeader => continue,
                 RelayError::Stopped(_) => self.settings.stopped_backoff,
                 // Another relay was faster, or a late publish has arrived. The next session shows which.
-                RelayError::Broker(BrokerError::WrongLast(_)) | RelayError::Lost(_) | RelayError::OutboxChanged => {
-                    self.settings.backoff_min
-                }
+                RelayError::Broker(BrokerError::WrongLast(_))
+                | RelayError::Lost(_)
+                | RelayError::LostBeginning(_)
+                | RelayError::OutboxChanged => self.settings.backoff_min,
                 RelayError::Broker(_) | RelayError::Ledger(_) | RelayError::Comparison(_) => {
                     let next = backoff.after(delay);
                     *delay.insert(next)

@@ -9,7 +9,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use futures_util::stream::{FuturesOrdered, StreamExt};
 use holdfast_events::broker::{
-    Acknowledged, BrokerError, Connection, Message, StreamSettings, ledger_stream, newest_lineage,
+    Acknowledged, BrokerError, Connection, Message, StreamSettings, StreamState, ledger_stream, newest_lineage,
 };
 use holdfast_events::wire;
 use holdfast_ledger::event::Event;
@@ -18,7 +18,7 @@ use holdfast_raft::node::Unavailable;
 use tokio::time::{Instant, sleep_until};
 
 use super::{Relay, RelayError};
-use crate::check::{OutboxRows, compare};
+use crate::check::{OutboxRows, compare, lost_before};
 use crate::outbox::{Outbox, OutboxStats};
 
 /// The number of outbox rows per read.
@@ -138,7 +138,18 @@ impl<O: Outbox> Relay<O> {
             return Ok(Opened { last: emitted, ..opened });
         }
         self.check_end(&opened, stats.acked).await?;
+        self.check_beginning(&opened, state).await?;
         Ok(opened)
+    }
+
+    /// Removes a stream that has lost its first events, because nothing can be inserted there. The next session fills a
+    /// new one from the outbox, which has all that this one had.
+    async fn check_beginning(&self, opened: &Opened, state: StreamState) -> Result<(), RelayError> {
+        let Some(row) = lost_before(&OutboxRows(&*self.outbox), &*opened.connection, state).await? else {
+            return Ok(());
+        };
+        opened.connection.remove(&opened.stream).await?;
+        Err(RelayError::LostBeginning(row.seq))
     }
 
     /// Returns the number of the first stored event of the current lineage, or one past the last event if there is
@@ -177,11 +188,11 @@ impl<O: Outbox> Relay<O> {
         })
     }
 
-    /// Checks that the stream still ends at `confirmed`. Otherwise the session fails, and the next one investigates.
+    /// Checks that the stream still has its events up to `confirmed`. Otherwise the session fails, and the next one investigates.
     async fn poll_end(&self, opened: &Opened, confirmed: u64) -> Result<(), RelayError> {
         let state = tokio::time::timeout(self.settings.ack_timeout, opened.connection.state(&opened.stream)).await;
         match state.map_err(|_| BrokerError::Unavailable("timed out".into()))?? {
-            Some(state) if state.last == confirmed => Ok(()),
+            Some(state) if state.last == confirmed => self.check_beginning(opened, state).await,
             state => {
                 let ends = state.map_or("is not there".into(), |state| format!("ends with {}", state.last));
                 Err(BrokerError::WrongLast(format!("{} {ends}, it had event {confirmed}", opened.stream)).into())
