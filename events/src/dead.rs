@@ -72,13 +72,13 @@ pub(crate) async fn bury(
         ("Nats-Msg-Id".into(), format!("{consumer}:{stream}:{}", delivery.seq)),
     ]);
     let letter = Message { subject: dead_subject(consumer), headers, body: original.body.clone() };
-    store(connection, letter).await
+    store(connection, letter).await.map(drop)
 }
 
-async fn store(connection: &dyn Connection, message: Message) -> Result<(), BrokerError> {
+async fn store(connection: &dyn Connection, message: Message) -> Result<u64, BrokerError> {
     let stored = connection.publish(DEAD_STREAM, message, None).await?;
     match tokio::time::timeout(STORE_WAIT, stored).await {
-        Ok(stored) => stored.map(|_| ()),
+        Ok(stored) => stored,
         Err(_) => Err(BrokerError::Unavailable("a dead letter is not acknowledged".into())),
     }
 }
@@ -126,12 +126,16 @@ pub async fn show(connection: &dyn Connection, seq: u64) -> Result<Option<DeadLe
 /// Sends a letter to its consumer again, and removes it. Returns whether it existed.
 pub async fn replay(connection: &dyn Connection, seq: u64) -> Result<bool, BrokerError> {
     let Some(letter) = show(connection, seq).await? else { return Ok(false) };
-    let mut message = letter.message;
-    let original = (SUBJECT.into(), std::mem::replace(&mut message.subject, redo_subject(&letter.consumer)));
-    message.headers.push(original);
-    store(connection, message).await?;
+    redo(connection, &letter.consumer, letter.message).await?;
     connection.delete(DEAD_STREAM, seq).await?;
     Ok(true)
+}
+
+/// Sends an event to one consumer alone, and returns its number in the dead-letter stream, which must exist.
+pub async fn redo(connection: &dyn Connection, consumer: &str, mut message: Message) -> Result<u64, BrokerError> {
+    let original = (SUBJECT.into(), std::mem::replace(&mut message.subject, redo_subject(consumer)));
+    message.headers.push(original);
+    store(connection, message).await
 }
 
 /// Converts a message to its letter. Returns `None` for other messages, such as a pending replay.

@@ -323,6 +323,10 @@ features! {
     OrderLinks = 12,
     /// A new shop requires approved sellers once it is live, unless its operator has chosen.
     LiveSellers = 12,
+    /// A new shop has an id of its own, by which its charges name it.
+    ShopIds = 12,
+    /// A restore begins the retention of the stored events again, because their emails may still wait.
+    RestoredEvents = 12,
 }
 
 impl Feature {

@@ -32,10 +32,6 @@ fn last_charge(state: &Ledger) -> Result<Option<(PaymentId, String)>, StoreError
 
 fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
     let (meta, deployment) = (state.meta(), state.deployment()?);
-    let registered = query::service_keys(state)?.into_iter().filter(|(_, key)| key.service == Service::Payments);
-    let mut keys = deployment.revoked_payment_keys;
-    keys.extend(registered.map(|(id, key)| (id, key.registered_ms)));
-    keys.sort_by_key(|(_, registered_ms)| *registered_ms);
     let has_record = versions::has_deployment(meta.version);
     // A restore below version 6 has left no record, and the version may have been raised before the service started.
     // Until the service has made a charge since, the ledger cannot tell.
@@ -56,7 +52,8 @@ fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
         payments_elsewhere: deployment.payments_elsewhere,
         lineage: meta.lineage,
         cluster_version: meta.version,
-        payment_keys: keys.into_iter().map(|(id, _)| id).collect(),
+        shop_names: query::shop_names(state)?,
+        restored_at: (deployment.restored_ms > 0).then_some(deployment.restored_ms / 1_000),
         unreconciled_since: since_ms.map(|since_ms| since_ms / 1_000),
         last_intent_id,
         has_payout_work: query::has_payout_work(state)?,

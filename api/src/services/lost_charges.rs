@@ -4,11 +4,13 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::named;
 use holdfast_events::wire::payments::lost_charges::{
-    ChargeInTransit, LostChargeMovements, LostChargeRecord, LostChargeReport, LostChargeView,
+    ChargeInTransit, FoundCharge, LostChargeMovements, LostChargeRecord, LostChargeReport, LostChargeView,
 };
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{self, Actor, Command, Service};
 use holdfast_ledger::entities::LostChargeStatus;
+use holdfast_ledger::id::OrderId;
+use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use http::HeaderMap;
 use serde::Deserialize;
@@ -77,9 +79,7 @@ pub async fn record(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let LostChargeRecord { intent_id, guest_email, order_id: order, amount_minor, currency } = body.parse()?;
-    if let Some(email) = guest_email.filter(|_| crate::versions::has_order_addresses(app.cluster_version())) {
-        propose(&app, &headers, Command::RecordLostAddress { order, email, tagged: Default::default() }).await?;
-    }
+    return_address(&app, &headers, order, guest_email).await?;
     propose(&app, &headers, Command::RecordLostCharge { intent_id, order, amount_minor, currency }).await
 }
 
@@ -140,7 +140,7 @@ pub async fn record_lost_movements(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let LostChargeMovements { found, report } = body.parse()?;
-    let found = found.map(|found| (found.order_id, found.amount_minor, found.currency));
+    let found = take_in(&app, &headers, found).await?;
     propose(&app, &headers, Command::RecordLostMovements { intent_id, found, report: Box::new(report.into()) }).await
 }
 
@@ -159,8 +159,27 @@ pub async fn record_in_transit(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let ChargeInTransit { found } = body.parse()?;
-    let found = found.map(|found| (found.order_id, found.amount_minor, found.currency));
+    let found = take_in(&app, &headers, found).await?;
     propose(&app, &headers, Command::RecordChargeInTransit { intent_id, found, tagged: Default::default() }).await
+}
+
+/// Returns a found charge as commands name it, after its guest has their address back.
+async fn take_in(
+    app: &App,
+    headers: &HeaderMap,
+    found: Option<FoundCharge>,
+) -> Result<Option<(OrderId, u64, Currency)>, ApiError> {
+    let Some(FoundCharge { guest_email, order_id, amount_minor, currency }) = found else { return Ok(None) };
+    return_address(app, headers, order_id, guest_email).await?;
+    Ok(Some((order_id, amount_minor, currency)))
+}
+
+/// Gives a guest the address that a restore has lost with their payment. It precedes the events about their charge.
+async fn return_address(app: &App, headers: &HeaderMap, order: OrderId, email: Option<String>) -> Result<(), ApiError> {
+    if let Some(email) = email.filter(|_| crate::versions::has_order_addresses(app.cluster_version())) {
+        propose(app, headers, Command::RecordLostAddress { order, email, tagged: Default::default() }).await?;
+    }
+    Ok(())
 }
 
 async fn propose(app: &App, headers: &HeaderMap, command: Command) -> Result<Response, ApiError> {

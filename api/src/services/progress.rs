@@ -10,10 +10,11 @@ use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::app::App;
+use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::roles::ServiceCaller;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
@@ -25,6 +26,11 @@ struct ProgressView {
     lineage: u16,
     #[schema(value_type = Vec<Vec<serde_json::Value>>)]
     consumers: Vec<(ConsumerId, Progress)>,
+    /// The progress from before a restore, of consumers that have not reported since. Their next report replaces it.
+    /// Absent if the ledger records no progress.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Vec<Vec<serde_json::Value>>>)]
+    earlier: Option<Vec<(ConsumerId, Progress)>>,
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -41,10 +47,15 @@ struct ProgressReport {
 )]
 pub async fn read_progress(State(app): State<App>, caller: ServiceCaller) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
-    let seen = app.read(Consistency::Linearizable, |state| Ok((state.meta().lineage, query::progress(state)?))).await?;
-    let (lineage, consumers) = seen.value;
+    let read = |state: &Ledger| {
+        let is_recorded = versions::has_consumer_progress(state.meta().version);
+        let earlier = is_recorded.then(|| query::earlier_progress(state)).transpose()?;
+        Ok((state.meta().lineage, query::progress(state)?, earlier))
+    };
+    let seen = app.read(Consistency::Linearizable, read).await?;
+    let (lineage, consumers, earlier) = seen.value;
     let cluster = format!("{:032x}", app.node.status().cluster_id);
-    Ok(json(StatusCode::OK, &ProgressView { cluster, lineage, consumers }, seen.index))
+    Ok(json(StatusCode::OK, &ProgressView { cluster, lineage, consumers, earlier }, seen.index))
 }
 
 /// `POST /api/services/progress`: adds to those events. Requires cluster version 8.

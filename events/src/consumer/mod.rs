@@ -95,8 +95,8 @@ pub struct Received {
     pub message: wire::Message,
     /// The delivery count, including this delivery.
     pub deliveries: u64,
-    /// The event was a dead letter, and an operator has replayed it. Later events of the entity may have been handled
-    /// before.
+    /// The event was [sent to this consumer alone](crate::dead::redo), as when an operator replays a dead letter. Later
+    /// events of the entity may have been handled before.
     pub replayed: bool,
 }
 

@@ -30,10 +30,13 @@ mod typescript;
 mod values;
 mod webhook;
 
+use std::borrow::Cow;
+
 use bytes::Bytes;
 use holdfast_ledger::event::{Event, EventType};
 use holdfast_ledger::id::Id;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
 use xxhash_rust::xxh3::xxh3_64;
 
 use time::rfc3339;
@@ -89,23 +92,49 @@ pub struct Published {
 
 /// One event as a single JSON object: CloudEvents' names, the event's position in the ledger, and its body under
 /// `data`.
-#[derive(Serialize)]
+#[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Structured {
-    specversion: &'static str,
+pub struct Structured<Data = Body> {
+    specversion: Cow<'static, str>,
     id: String,
     source: String,
     #[serde(rename = "type")]
-    event_type: &'static str,
+    event_type: Cow<'static, str>,
     subject: Id,
     time: time::Rfc3339,
-    datacontenttype: &'static str,
+    datacontenttype: Cow<'static, str>,
     /// A 64-bit number, and therefore a string.
     seq: String,
     version: u64,
     lineage: u16,
     log_index: String,
-    data: Body,
+    data: Data,
+}
+
+impl Structured<Box<RawValue>> {
+    /// Returns the event as a message for the broker. `None` if this build cannot read it.
+    pub fn published(self) -> Option<Published> {
+        let (seq, subject) = (self.seq.parse().ok()?, subject(by_name(&self.event_type)?, self.subject));
+        let headers = vec![
+            (header::CE_SPECVERSION, self.specversion.into()),
+            (header::CE_ID, self.id),
+            (header::CE_SOURCE, self.source),
+            (header::CE_TYPE, self.event_type.into()),
+            (header::CE_SUBJECT, self.subject.to_string()),
+            (header::CE_TIME, self.time.as_str().to_string()),
+            (header::CE_DATACONTENTTYPE, self.datacontenttype.into()),
+            (header::SEQ, self.seq),
+            (header::VERSION, self.version.to_string()),
+            (header::LINEAGE, self.lineage.to_string()),
+            (header::LOG_INDEX, self.log_index),
+        ];
+        Some(Published { seq, subject, headers, body: Bytes::copy_from_slice(self.data.get().as_bytes()) })
+    }
+
+    /// Returns the event's lineage, and its number if that is readable.
+    pub fn position(&self) -> (u16, Option<u64>) {
+        (self.lineage, self.seq.parse().ok())
+    }
 }
 
 /// Returns the type with this name.
@@ -139,13 +168,13 @@ pub fn publish(event: &Event, cluster: &str) -> Published {
 /// Returns an event as one JSON object, for readers without headers.
 pub fn structured(event: &Event, cluster: &str) -> Structured {
     Structured {
-        specversion: SPECVERSION,
+        specversion: SPECVERSION.into(),
         id: ce_id(event, cluster),
         source: source(cluster),
-        event_type: event.event_type.name(),
+        event_type: event.event_type.name().into(),
         subject: event.entity,
         time: rfc3339(event.time_ms),
-        datacontenttype: CONTENT_TYPE_JSON,
+        datacontenttype: CONTENT_TYPE_JSON.into(),
         seq: event.seq.to_string(),
         version: event.version,
         lineage: event.lineage,

@@ -39,6 +39,9 @@ pub struct Deployment {
     /// The time of the last restore, in milliseconds since the Unix epoch; 0 if there was none since version 7.
     #[serde(skip)]
     pub restored_ms: u64,
+    /// The time at which the shop was created, in milliseconds since the Unix epoch; 0 if that was before version 12.
+    #[serde(skip)]
+    pub founded_ms: u64,
 }
 
 impl Deployment {

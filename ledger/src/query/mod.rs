@@ -130,7 +130,7 @@ pub use seating::{
     SegmentView, categories, category, segment, segments, tickets_of_buyer, waiting_lists_of_user, waiting_party,
 };
 pub use seating::{best_seats, segment_stock, venue_picture};
-pub use services::{node_key, node_keys, progress, service_key, service_keys, webhooks};
+pub use services::{earlier_progress, node_key, node_keys, progress, service_key, service_keys, shop_names, webhooks};
 pub use show_jobs::{Stake, show_job, show_jobs, stakes};
 pub use show_orders::{
     OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_of_show,

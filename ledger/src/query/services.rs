@@ -1,7 +1,7 @@
 //! Queries about public signing keys, webhooks, and the progress of consumers.
 
 use super::pages::id_at_end;
-use crate::entities::{ConsumerId, NodeKey, Progress, ProgressRow, ServiceKey, Webhook};
+use crate::entities::{ConsumerId, NodeKey, Progress, ProgressRow, Service, ServiceKey, Webhook};
 use crate::id::WebhookId;
 use crate::limits::{NODE_KEYS_MAX, ORGANISER_WEBHOOKS_MAX, SERVICE_KEYS_MAX, WEBHOOKS_MAX};
 use crate::state::State;
@@ -44,6 +44,29 @@ pub fn progress<S: Read>(state: &State<S>) -> Result<Vec<(ConsumerId, Progress)>
     let rows: Vec<((), ProgressRow)> = all(state, Table::Progress, usize::MAX, |_| Ok(()))?;
     let current = rows.into_iter().filter(|(_, row)| row.lineage == state.meta.lineage);
     Ok(current.map(|(_, row)| (row.consumer, row.progress)).collect())
+}
+
+/// Returns the progress of the consumers that have not reported since a restore. Their next report replaces it.
+pub fn earlier_progress<S: Read>(state: &State<S>) -> Result<Vec<(ConsumerId, Progress)>, StoreError> {
+    let rows: Vec<((), ProgressRow)> = all(state, Table::Progress, usize::MAX, |_| Ok(()))?;
+    let earlier = rows.into_iter().filter(|(_, row)| row.lineage < state.meta.lineage);
+    Ok(earlier.map(|(_, row)| (row.consumer, row.progress)).collect())
+}
+
+/// Returns the names by which charges and transfers belong to this shop. New ones get the first, which never changes.
+///
+/// A shop from before version 12 has no id, and goes by the ids of all its keys for payments. The oldest one is in
+/// every backup that has any.
+pub fn shop_names<S: Read>(state: &State<S>) -> Result<Vec<String>, StoreError> {
+    let deployment = state.deployment()?;
+    if deployment.founded_ms > 0 {
+        return Ok(vec![format!("shop-{}", deployment.founded_ms)]);
+    }
+    let registered = service_keys(state)?.into_iter().filter(|(_, key)| key.service == Service::Payments);
+    let mut keys = deployment.revoked_payment_keys;
+    keys.extend(registered.map(|(id, key)| (id, key.registered_ms)));
+    keys.sort_by_key(|(_, registered_ms)| *registered_ms);
+    Ok(keys.into_iter().map(|(id, _)| id).collect())
 }
 
 /// Returns all rows of a small table.

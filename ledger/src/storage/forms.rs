@@ -27,6 +27,7 @@ const SHOWS: Version = Feature::Shows.since();
 const HOLDERS: Version = Feature::HoldersAdmitted.since();
 const PRICES: Version = Feature::PriceRules.since();
 const REFUND_RECORDS: Version = Feature::RefundRecords.since();
+const SHOP_IDS: Version = Feature::ShopIds.since();
 
 /// A value whose form may depend on the version.
 pub trait Versioned: Serialize + DeserializeOwned {
@@ -153,6 +154,7 @@ of_one_form!(crate::entities::CodeId, crate::entities::Discount);
 of_one_form!((TicketId, crate::id::OrderId), crate::identity::Digest, crate::entities::LogoInfo);
 of_several_forms! {
     Deployment {
+        SHOP_IDS: payments_elsewhere, restored_ms, founded_ms;
         ELSEWHERE: payments_elsewhere, restored_ms;
     }
     Event {

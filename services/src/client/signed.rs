@@ -102,8 +102,7 @@ impl Signed {
         Signed { caller: Arc::new(caller), prefetched: Arc::default() }
     }
 
-    /// Returns the id of the service's key. The ledger keeps it through backups and restores, and no other cluster has
-    /// it.
+    /// Returns the id of the service's key.
     pub fn key_id(&self) -> &str {
         self.caller.key.key_id()
     }

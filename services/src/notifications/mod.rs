@@ -19,6 +19,7 @@ mod delivery;
 mod emails;
 mod failure_log;
 mod format;
+mod leftovers;
 mod lookup;
 mod mailer;
 #[cfg(not(madsim))]
@@ -54,6 +55,7 @@ use crate::client::Signed;
 use daily_limit::DailyLimit;
 use delivery::{Delivery, RETRY_MAX};
 use emails::locks::Unpaid;
+use leftovers::Leftovers;
 use mailer::{Mailer, Site};
 use transport::EmailTransport;
 #[cfg(not(madsim))]
@@ -207,11 +209,21 @@ impl Notifications {
             emails::notices::Notices::new(notices.clone()),
         ));
         let mails = futures_util::future::join_all(workers.iter().map(|worker| worker.run(stop.clone())));
+        let leftovers =
+            [(&emails, None), (&locks, Some(EventType::OrderCreated)), (&notices, Some(EventType::NoticeCreated))].map(
+                |(mailer, only)| {
+                    let (api, broker, tracker) =
+                        (self.api.clone(), self.broker.clone(), mailer.delivery.tracker.clone());
+                    let concerns = move |event: &wire::Envelope| only.is_none_or(|only| event.event_type == only);
+                    Leftovers { api, broker, tracker, concerns }.run()
+                },
+            );
         let work = futures_util::future::join(mails, self.post_to_webhooks(progress.clone(), stop.clone()));
         tokio::select! {
             biased;
             _ = work => {}
             () = progress.keep_reporting() => {}
+            _ = futures_util::future::join_all(leftovers) => {}
             () = is_overdue(stop) => {
                 tracing::warn!("stopped with emails or webhooks in flight: their events will be redelivered");
             }
@@ -230,7 +242,7 @@ impl Notifications {
         (settings.retry_min, settings.retry_max) = (self.retry_settings.retry_min, self.retry_settings.retry_max);
         settings.batch_max = if only.is_some() { FILTERED_BATCH_MAX } else { BATCH_MAX };
         settings.handlers_max = HANDLERS_MAX;
-        Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered::default()), Tracked(tracker, handler))
+        Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered), Tracked(tracker, handler))
     }
 
     #[cfg(not(madsim))]
@@ -261,19 +273,16 @@ impl Handler for EmailHandler {
     }
 }
 
-/// An inbox that remembers no versions, because the order of events does not matter here. It tracks only the lineage.
-#[derive(Debug, Default)]
-struct Unordered {
-    lineage: u16,
-}
+/// An inbox that remembers no versions, because the order of events does not matter here. It ends no lineage either,
+/// because the events that have survived a restore are still to be handled.
+struct Unordered;
 
 impl Inbox for Unordered {
     fn lineage(&self) -> u16 {
-        self.lineage
+        0
     }
 
-    fn raise(&mut self, lineage: u16) -> Result<(), InboxError> {
-        self.lineage = self.lineage.max(lineage);
+    fn raise(&mut self, _: u16) -> Result<(), InboxError> {
         Ok(())
     }
 

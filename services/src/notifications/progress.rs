@@ -3,6 +3,8 @@
 //! A broker that has lost its data delivers the whole outbox again, and those events are skipped that the ledger has as
 //! done. An instance reports the events that it has finished, and the broker's acknowledgement floors. The floors cover
 //! what no instance reports: events that a filter leaves out, and the work of a crashed instance or an older build.
+//!
+//! The record continues through a restore, because the events that survive it keep their numbers.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -58,14 +60,18 @@ struct ProgressView {
     cluster: String,
     lineage: u16,
     consumers: Vec<(ConsumerId, Progress)>,
+    /// `None` if the node cannot tell which events from before a restore are done.
+    earlier: Option<Vec<(ConsumerId, Progress)>>,
 }
 
 #[derive(Default)]
 struct State {
     /// A node has responded, if only that it has no such route.
     is_read: bool,
-    /// The ledger's lineage, and the beginning of its events' ids. Other events are not tracked.
+    /// The ledger's lineage, and its cluster's part of its events' ids. Other events are not tracked.
     source: Option<(u16, String)>,
+    /// The record covers the events from before the last restore.
+    has_earlier: bool,
     /// The ledger's record, and all that this instance has added.
     known: BTreeMap<ConsumerId, Progress>,
     unreported: BTreeMap<ConsumerId, Progress>,
@@ -74,8 +80,16 @@ struct State {
 }
 
 impl State {
-    fn is_own(&self, event_id: &str) -> bool {
-        self.source.as_ref().is_some_and(|(_, prefix)| event_id.starts_with(prefix))
+    /// Returns whether an event comes from this ledger, which has it under this lineage.
+    fn is_own(&self, event_id: &str, lineage: u16) -> bool {
+        self.source.as_ref().is_some_and(|(_, cluster)| event_id.starts_with(&format!("{cluster}:{lineage}:")))
+    }
+
+    /// Returns whether the ledger's record is about this event: one of its stream, or a [leftover](super::leftovers).
+    fn tracks(&self, Received { message, replayed, .. }: &Received) -> bool {
+        let event = &message.envelope;
+        let is_tracked = |lineage| event.lineage == lineage || *replayed && event.lineage < lineage;
+        self.lineage().is_some_and(is_tracked) && self.is_own(&event.id, event.lineage)
     }
 
     fn lineage(&self) -> Option<u16> {
@@ -92,13 +106,17 @@ impl State {
     }
 
     fn adopt(&mut self, view: Option<ProgressView>) {
-        if let Some(ProgressView { cluster, lineage, consumers }) = view {
-            let source = Some((lineage, format!("{cluster}:{lineage}:")));
+        if let Some(ProgressView { cluster, lineage, consumers, earlier }) = view {
+            let source = Some((lineage, cluster));
             if source != self.source {
                 *self = State { source, ..State::default() };
             }
             for (consumer, progress) in consumers {
                 self.known.entry(consumer).or_default().merge(&progress);
+            }
+            self.has_earlier |= earlier.is_some();
+            for (consumer, progress) in earlier.into_iter().flatten() {
+                self.add(consumer, &progress);
             }
         }
         self.is_read = true;
@@ -159,6 +177,8 @@ impl ProgressStore {
 
     /// Reports at an interval. Never returns.
     pub(super) async fn keep_reporting(&self) {
+        // A failure is retried below.
+        let _ = self.refresh().await;
         loop {
             sleep(REPORT_INTERVAL).await;
             if self.refresh().await.is_ok() {
@@ -172,16 +192,21 @@ impl ProgressStore {
     async fn add_floors(&self) -> Result<(), BrokerError> {
         let Some(lineage) = self.state().lineage() else { return Ok(()) };
         let (connection, stream) = (self.broker.connect().await?, ledger_stream(lineage));
+        let before = connection.state(&stream).await?;
         let states = connection.consumers(&stream).await?;
+        let Some((before, after)) = before.zip(connection.state(&stream).await?) else { return Ok(()) };
+        // A floor also passes the events that the stream has lost, and those from before a restore, which it never had.
+        let first = if self.state().has_earlier { before.first.max(after.first) } else { 1 };
         let floors = states.iter().filter_map(|state| Some((consumer_of(&state.name)?, state.ack_floor)));
-        let risen: Vec<_> =
-            floors.filter(|(consumer, floor)| *floor > 0 && !self.state().covers(*consumer, 1, *floor)).collect();
+        let risen: Vec<_> = floors
+            .filter(|(consumer, floor)| *floor >= first && !self.state().covers(*consumer, first, *floor))
+            .collect();
         let Some(highest) = risen.iter().map(|(_, floor)| *floor).max() else { return Ok(()) };
         // The stream may be left from another cluster.
         let event = connection.message(&stream, highest).await?;
         let mut state = self.state();
-        if event.is_some_and(|event| state.is_own(event.message.header(CE_ID).unwrap_or_default())) {
-            risen.into_iter().for_each(|(consumer, floor)| state.add(consumer, &Progress::of_events(1, floor)));
+        if event.is_some_and(|event| state.is_own(event.message.header(CE_ID).unwrap_or_default(), lineage)) {
+            risen.into_iter().for_each(|(consumer, floor)| state.add(consumer, &Progress::of_events(first, floor)));
         }
         Ok(())
     }
@@ -215,16 +240,31 @@ fn email_key(origin: Origin, name: &str) -> (u64, u32) {
 }
 
 impl Tracker {
+    /// Returns the ledger's lineage and the finished events, if they include those from before a restore.
+    pub(super) fn after_restore(&self) -> Option<(u16, Progress)> {
+        let state = self.store.state();
+        let lineage = state.lineage().filter(|lineage| *lineage > 0 && state.has_earlier)?;
+        Some((lineage, state.known.get(&self.consumer).cloned().unwrap_or_default()))
+    }
+
+    /// Records that an event of the ledger at `lineage` needs no work.
+    pub(super) fn skip(&self, lineage: u16, seq: u64) {
+        let mut state = self.store.state();
+        if state.lineage() == Some(lineage) {
+            state.add(self.consumer, &Progress::of_events(seq, seq));
+        }
+    }
+
     /// Returns whether an email was sent while another one of its event had to wait.
     pub(super) fn has_email(&self, origin: Origin, name: &str) -> bool {
         let state = self.store.state();
-        let known = state.known.get(&self.consumer).filter(|_| state.lineage() == Some(origin.lineage));
+        let known = state.known.get(&self.consumer).filter(|_| state.lineage() >= Some(origin.lineage));
         known.is_some_and(|known| known.emails.contains(&email_key(origin, name)))
     }
 
     pub(super) fn add_email(&self, origin: Origin, name: &str) {
         let mut state = self.store.state();
-        if state.lineage() == Some(origin.lineage) {
+        if state.lineage() >= Some(origin.lineage) {
             state.add(self.consumer, &Progress { emails: [email_key(origin, name)].into(), ..Progress::default() });
         }
     }
@@ -238,13 +278,17 @@ impl<H: Handler> Handler for Tracked<H> {
         let (Tracked(Tracker { store, consumer }, handler), event) = (self, &received.message.envelope);
         async move {
             store.refresh().await?;
-            let is_done = |state: &State| state.is_own(&event.id) && state.covers(*consumer, event.seq, event.seq);
-            if !received.replayed && is_done(&store.state()) {
+            let is_done = |state: &State| {
+                // A dead letter counts as done, and an operator may replay it all the same.
+                let is_letter = received.replayed && state.lineage() == Some(event.lineage);
+                !is_letter && state.tracks(received) && state.covers(*consumer, event.seq, event.seq)
+            };
+            if is_done(&store.state()) {
                 return Ok(());
             }
             handler.handle(received).await?;
             let mut state = store.state();
-            if state.is_own(&event.id) {
+            if state.tracks(received) {
                 state.add(*consumer, &Progress::of_events(event.seq, event.seq));
             }
             Ok(())

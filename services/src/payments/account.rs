@@ -257,7 +257,8 @@ impl AccountWatch {
             Some(row) => self.settle(row, intent).await,
             None => match read_deployment(&self.api).await {
                 Ok(deployment) if deployment.has_refund_records() => {
-                    deployment.lineage == 0 || self.report_lost(intent, None).await
+                    let is_restored = deployment.lineage > 0 || intent.payment.is_some_and(|id| id.0.lineage() > 0);
+                    !is_restored || self.report_lost(intent, None).await
                 }
                 Ok(_) if intent.standing == ChargeStatus::Refunded => {
                     lost_charges::record_refunded(&self.api, &intent.id).await.is_ok()

@@ -36,6 +36,14 @@ pub async fn read_deployment(api: &Signed) -> Result<Deployment, RequestError> {
     }
 }
 
+/// Returns the names by which charges belong to this shop, at least one. New charges get the first.
+pub(super) fn shop_names<'a>(api: &'a Signed, deployment: &'a Deployment) -> Vec<&'a str> {
+    if deployment.shop_names.is_empty() || at_work(Bug::ReconcileOwnKeyOnly) {
+        return vec![api.key_id()];
+    }
+    deployment.shop_names.iter().map(String::as_str).collect()
+}
+
 /// Returns the cluster's provider. Where the ledger does not store it, the last charge shows whether it is Stripe.
 fn provider_of(deployment: &Deployment) -> ProviderKind {
     let is_stripes = deployment.last_intent_id.as_ref().is_some_and(|id| !id.starts_with(INTENT_PREFIX));
@@ -118,9 +126,7 @@ impl Gate {
             self.reconciliation_wanted.notify_one();
             return Ok(Clearance::Withheld);
         }
-        // The oldest key is in every backup that has any key, so a restored ledger recognises its charges.
-        let oldest = deployment.payment_keys.first().filter(|_| !at_work(Bug::ReconcileOwnKeyOnly));
-        Ok(Clearance::Granted { ledger_name: oldest.map_or(self.api.key_id(), String::as_str).to_string() })
+        Ok(Clearance::Granted { ledger_name: shop_names(&self.api, &deployment)[0].to_string() })
     }
 
     /// Returns the time from which this instance still has to compare charges.

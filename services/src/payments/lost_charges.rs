@@ -34,13 +34,13 @@ pub(super) fn provider_key(order: OrderId, step: &str, intent_id: &str) -> Strin
 
 fn found_charge(order_id: OrderId, intent: &Intent) -> Result<FoundCharge, ProviderError> {
     let unknown = |_| ProviderError::Fault(format!("a charge has the unknown currency {}", intent.currency));
-    Ok(FoundCharge { order_id, amount_minor: intent.amount_minor, currency: intent.currency.parse().map_err(unknown)? })
+    let currency = intent.currency.parse().map_err(unknown)?;
+    Ok(FoundCharge { guest_email: intent.guest_email.clone(), order_id, amount_minor: intent.amount_minor, currency })
 }
 
 /// Reports a captured charge that no payment names. The ledger decides about it.
 pub(super) async fn record(api: &Signed, order: OrderId, intent: &Intent) -> Result<(), ReconcileError> {
-    let FoundCharge { order_id, amount_minor, currency } = found_charge(order, intent)?;
-    let guest_email = intent.guest_email.clone();
+    let FoundCharge { guest_email, order_id, amount_minor, currency } = found_charge(order, intent)?;
     let body = LostChargeRecord { intent_id: intent.id.clone(), guest_email, order_id, amount_minor, currency };
     Ok(api.post::<Value>(PATH, &body).await.map(drop)?)
 }

@@ -7,6 +7,7 @@
 //!
 //! Events, webhooks and the sweeper are only hints. The ledger and provider decide.
 
+mod abandoned;
 pub mod account;
 mod backoffs;
 mod balance_backoff;

@@ -3,8 +3,8 @@
 //! The ledger's payments are read before and after the provider's charges. Payments that changed in between are under
 //! way, and are not compared. So a difference that is reported was there while nobody worked on it.
 //!
-//! Charges of other ledgers on the same account are left out. A charge belongs to this ledger if it carries the name of
-//! a key that the ledger has registered for payments, or no name at all. Names that the charges of recorded payments
+//! Charges of other ledgers on the same account are left out. A charge belongs to this ledger if it carries one of the
+//! shop's names, or no name at all. Names that the charges of recorded payments
 //! carry count as well. Lost charges that an operator has decided to keep are no differences.
 //!
 //! The report also has the [balances](super::balances) of all charges, with all that is still owed.
@@ -22,7 +22,7 @@ use serde::Serialize;
 
 use super::balances::{self, Balances};
 use super::compat::refunds::attempts;
-use super::deployment::read_deployment;
+use super::deployment::{read_deployment, shop_names};
 use super::journal::Reporter;
 use super::lost_charges;
 use super::payout_provider::TransferFilter;
@@ -144,7 +144,7 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
     let deployment = read_deployment(api).await?;
     let lost = if deployment.stores_deployment() { lost_charges::all(api).await? } else { Vec::new() };
     let round = Round::new(api, provider, &deployment).filter(|it| it.compares_transfers && deployment.has_payouts);
-    let names = deployment.payment_keys.into_iter().chain([api.key_id().to_string()]).collect();
+    let names = shop_names(api, &deployment).into_iter().map(String::from).collect();
     let (mut own, others) = split(names, intents, &before);
     let paid = before.values().filter(|row| row.journal.is_some()).filter_map(|row| row.intent_id.as_ref());
     let with_journal: BTreeSet<_> =

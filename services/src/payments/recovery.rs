@@ -1,11 +1,12 @@
 //! Reconciliation after a restore: the provider remembers charges that the ledger has lost.
 //!
-//! The provider's charges since the backup's last payment are read, under every key that the ledger has had. Each one
+//! The provider's charges since the backup's last payment are read, under all names of the shop. Each one
 //! that has money or may still get it, and that no payment names, is resolved:
 //!
 //! | the charge | result |
 //! |---|---|
 //! | its payment is in the backup, still without a charge | the payment continues with it |
+//! | of a later lineage | [only listed](super::abandoned) |
 //! | not captured | voided |
 //! | being processed by the buyer's bank | resolved once the bank has decided; below cluster version 10 listed for an operator |
 //! | captured | the ledger decides: it completes the order, has it refunded, or lists it for an operator |
@@ -25,6 +26,8 @@ use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::planted::{Bug, at_work};
 use tracing::{error, info, warn};
 
+use super::abandoned;
+use super::deployment::shop_names;
 use super::lost_charges::{self, provider_key};
 use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
 use super::reconcile::{ROWS_MAX, ReconcileError};
@@ -34,7 +37,7 @@ use crate::client::{RequestError, Signed};
 use crate::versions::Versioned;
 
 /// Allows for the difference between ledger time and the provider's clock, in seconds.
-const CLOCK_MARGIN_S: u64 = 15 * 60;
+pub(super) const CLOCK_MARGIN_S: u64 = 15 * 60;
 /// Charges that are resolved at the same time.
 const CONCURRENCY: usize = 16;
 
@@ -71,17 +74,14 @@ impl<'a> Recovery<'a> {
     /// Resolves the lost charges since `since_s`.
     pub async fn run(&mut self, deployment: &Deployment, since_s: u64) -> Result<(), ReconcileError> {
         let since_s = since_s.min(self.oldest_without_charge().await?).saturating_sub(CLOCK_MARGIN_S);
-        let mut names = BTreeSet::from([self.api.key_id()]);
-        if !at_work(Bug::ReconcileOwnKeyOnly) {
-            names.extend(deployment.payment_keys.iter().map(String::as_str));
-        }
+        let names = shop_names(self.api, deployment);
         loop {
             // The newest come first.
             let mut page = self.provider.list(self.cursor.as_deref()).await?;
             let (cursor, listed) = (page.last().map(|intent| intent.id.clone()), page.len());
             page.retain(|intent| intent.created_s.is_none_or(|created_s| created_s >= since_s));
             let is_last = listed == 0 || page.len() < listed;
-            page.retain(|intent| intent.ledger.as_deref().is_none_or(|ledger| names.contains(ledger)));
+            page.retain(|intent| intent.ledger.as_deref().is_none_or(|ledger| names.contains(&ledger)));
             self.resolve_page(deployment, page).await?;
             self.cursor = cursor;
             if is_last {
@@ -156,6 +156,11 @@ impl<'a> Recovery<'a> {
         let rows = payments.as_deref().unwrap_or_default();
         if rows.iter().any(|row| row.intent_id.as_ref() == Some(&intent.id)) {
             return Ok(Resolution::NoDifference);
+        }
+        if payment.0.lineage() > self.lineage {
+            abandoned::list(self.api, self.provider, order, &intent).await?;
+            let is_in_transit = intent.standing == ChargeStatus::Processing;
+            return Ok(if is_in_transit { Resolution::InTransit } else { Resolution::Resolved });
         }
         let may_be_owed = intent.standing == ChargeStatus::Captured && deployment.refunds_late_money();
         if is_refunded || may_be_owed && lost_charges::was_returned(self.provider, &intent).await? {

@@ -1,4 +1,5 @@
-//! The saga's background work for restores: notices one, reconciles, and refunds lost charges.
+//! The saga's background work for restores: notices one, reconciles, refunds lost charges, and lists
+//! those of an abandoned ledger.
 
 use std::convert::Infallible;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -10,6 +11,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::warn;
 
+use super::abandoned::Search;
 use super::backoffs::BackoffSettings;
 use super::deployment::Gate;
 use super::lost_charges;
@@ -50,10 +52,10 @@ pub(super) struct RestoreWatch<'a> {
 impl<'a> RestoreWatch<'a> {
     pub(super) async fn run(self) -> Infallible {
         let (mut recovery, mut refunds, mut failure) = (None, LostRefunds::new(self.pauses), None);
-        let mut unsettled = Vec::new();
+        let (mut unsettled, mut search) = (Vec::new(), Search::default());
         loop {
             let begun = Instant::now();
-            let error = self.poll(&mut recovery, &mut refunds, &mut unsettled).await.err();
+            let error = self.poll(&mut recovery, &mut refunds, &mut unsettled, &mut search).await.err();
             // The saga reports a cluster that does not respond.
             if let Some(error) = error.as_ref().filter(|_| recovery.is_some() && error != failure) {
                 warn!(%error, "charges cannot be compared with the restored ledger yet; new charges wait");
@@ -62,6 +64,8 @@ impl<'a> RestoreWatch<'a> {
             failure = error;
             let wanted = self.gate.reconciliation_wanted.notified();
             if failure.is_some() {
+                // Another ledger may sell while this one is down.
+                search.hasten();
                 sleep(self.interval).await;
             } else if self.polls_when_idle || unsettled.iter().any(has_step) {
                 // A long list is read less often.
@@ -91,6 +95,7 @@ impl<'a> RestoreWatch<'a> {
         recovery: &mut Option<Recovery<'a>>,
         refunds: &mut LostRefunds,
         rows: &mut Vec<LostChargeView>,
+        search: &mut Search,
     ) -> Result<(), ReconcileError> {
         let Some(deployment) = self.gate.deployment(None, false).await? else {
             *recovery = None;
@@ -118,6 +123,7 @@ impl<'a> RestoreWatch<'a> {
             self.lost.refunds_held.store(rows.iter().map(LostChargeView::refunds_held).sum(), Ordering::Relaxed);
             refunds.advance(self.api, self.provider, &deployment, rows).await;
         }
+        search.advance(self.api, self.provider, &deployment).await;
         Ok(())
     }
 }

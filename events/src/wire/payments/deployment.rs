@@ -44,8 +44,12 @@ pub struct Deployment {
     pub payments_elsewhere: bool,
     pub lineage: u16,
     pub cluster_version: u8,
-    /// The ids of all keys that the ledger has registered for payments, oldest first.
-    pub payment_keys: Vec<String>,
+    /// The names by which charges and transfers belong to this shop. New ones get the first, which never changes.
+    #[serde(rename = "paymentKeys")]
+    pub shop_names: Vec<String>,
+    /// The time of the last restore, in seconds since the Unix epoch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restored_at: Option<u64>,
     /// After a restore: the time from which the ledger may lack charges, in seconds since the Unix epoch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreconciled_since: Option<u64>,

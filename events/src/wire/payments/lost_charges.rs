@@ -170,6 +170,8 @@ pub struct LostChargeReport {
 #[derive(Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct FoundCharge {
+    /// The address that a guest gave with the payment.
+    pub guest_email: Option<String>,
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
     pub amount_minor: u64,

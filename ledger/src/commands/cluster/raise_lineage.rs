@@ -22,6 +22,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, lineage: u16)
         deployment.unreconciled_from.get_or_insert(before);
         deployment.restored_ms = entry.now_ms();
         entry.state.put(Table::Deployment, &[], &deployment)?;
+        entry.state.read_outbox_front()?;
     }
     super::prefer_leaders::forget(entry)?;
     if entry.state.fronts.has_payouts {

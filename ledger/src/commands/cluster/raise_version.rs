@@ -52,6 +52,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     if gets_productions {
         entry.begin_production_migration()?;
     }
+    if is_new && Feature::ShopIds.enabled(to) {
+        let mut deployment = entry.state.deployment()?;
+        deployment.founded_ms = entry.now_ms();
+        entry.state.put(Table::Deployment, &[], &deployment)?;
+    }
     if is_new && Feature::Quotas.enabled(to) {
         entry.state.put(Table::Quotas, &[], &Quotas::NEW_CLUSTER)?;
     }

@@ -29,14 +29,17 @@ impl<S: Read> State<S> {
     pub(crate) fn read_outbox_front(&mut self) -> Result<(), StoreError> {
         let first = self.event_rows(self.meta.outbox_first, None, 1)?;
         self.fronts.outbox = first.first().map(Front::from);
+        self.fronts.restored_ms = if self.meta.lineage > 0 { self.deployment()?.restored_ms } else { 0 };
         Ok(())
     }
 
     /// Returns whether a sweep would drop events. The stream must have them, and their retention must have ended.
+    /// Since version 12 it begins again at a restore, which may come days after the last email was sent.
     pub(crate) fn outbox_is_due(&self) -> bool {
+        let restored_ms = if Feature::RestoredEvents.enabled(self.meta.version) { self.fronts.restored_ms } else { 0 };
         self.fronts.outbox.is_some_and(|first| {
             first.last_seq <= self.meta.outbox_acked
-                && first.time_ms + self.meta.policy.outbox_retention_ms <= self.meta.now_ms
+                && first.time_ms.max(restored_ms) + self.meta.policy.outbox_retention_ms <= self.meta.now_ms
         })
     }
 
@@ -131,6 +134,24 @@ mod tests {
             assert_eq!(seqs(&market, after_seq, 3), few);
         }
         assert_eq!(check_invariants(&market.state), Ok(()));
+    }
+
+    #[test]
+    fn a_late_restore_keeps_the_events_for_another_retention_from_version_12() {
+        let since = Feature::RestoredEvents.since();
+        for (version, is_kept) in [(since - 1, false), (since, true)] {
+            let (mut market, _) = market();
+            market.ask(&Actor::System, Command::RaiseVersion { to: version, certificate: None });
+            market.ask(&Actor::System, Command::AckOutbox { upto: market.state.meta().event_seq, losses: 0 });
+            let retention_ms = market.state.meta().policy.outbox_retention_ms;
+            let restored_ms = OPENING_MS + 3 * retention_ms;
+            market.ask_at(restored_ms, &Actor::System, None, Command::RaiseLineage { lineage: 1 });
+            market.state.reload().expect("a store in memory");
+            market.ask_at(restored_ms + retention_ms - 1, &Actor::System, None, Command::Tick);
+            assert_eq!(market.state.meta().outbox_first == 1, is_kept, "version {version}");
+            market.ask_at(restored_ms + retention_ms, &Actor::System, None, Command::Tick);
+            assert!(market.state.meta().outbox_first > 1);
+        }
     }
 
     #[test]

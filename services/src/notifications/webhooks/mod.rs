@@ -26,7 +26,7 @@ use std::time::Duration;
 
 use holdfast_events::broker::{BrokerError, SharedBroker, StartAt, ledger_stream, newest_lineage};
 use holdfast_events::consumer::{self, Consumer};
-use holdfast_events::wire::Time;
+use holdfast_events::wire::{Envelope, Time};
 use holdfast_ledger::entities::ConsumerId;
 use holdfast_ledger::id::UserId;
 use serde::Deserialize;
@@ -35,6 +35,7 @@ use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 use super::Unordered;
+use super::leftovers::Leftovers;
 use super::lookup::trouble;
 use super::progress::{ProgressStore, Tracked, durable};
 use super::sent_log::SentLog;
@@ -221,7 +222,7 @@ impl Webhooks {
             retries: Retries::default(),
             letters: AtomicU64::new(0),
         };
-        let inbox = consumer::shared(Unordered::default());
+        let inbox = consumer::shared(Unordered);
         let consumer = Arc::new(Consumer::new(
             self.broker.clone(),
             settings,
@@ -229,7 +230,20 @@ impl Webhooks {
             Tracked(self.progress.tracker(id), deliverer),
         ));
         let (stop, stopped) = watch::channel(false);
-        let task = tokio::spawn(async move { consumer.run(stopped).await });
+        let created_ms = endpoint.created_at.ms;
+        let leftovers = Leftovers {
+            api: self.api.clone(),
+            broker: self.broker.clone(),
+            tracker: self.progress.tracker(id),
+            concerns: move |event: &Envelope| event.time_ms >= created_ms,
+        };
+        let task = tokio::spawn(async move {
+            tokio::select! {
+                biased;
+                () = consumer.run(stopped) => {}
+                never = leftovers.run() => match never {},
+            }
+        });
         Running { endpoint, consumer: Some((stop, task)) }
     }
 

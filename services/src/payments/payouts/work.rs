@@ -31,7 +31,7 @@ impl<'a> Round<'a> {
             api,
             provider: provider.payouts()?,
             kind: provider.kind(),
-            ledger_names: deployment.payment_keys.clone(),
+            ledger_names: deployment.shop_names.clone(),
             compares_transfers: deployment.compares_transfers(),
         })
     }

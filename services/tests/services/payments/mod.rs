@@ -1,5 +1,6 @@
 //! Payments: the saga, its providers and its webhooks against a real node and its routes.
 
+mod abandoned;
 mod confirmations;
 mod credentials;
 mod daily_run;
@@ -17,4 +18,4 @@ mod steps;
 mod stopping;
 mod stripe;
 mod webhooks;
-mod world;
+pub mod world;

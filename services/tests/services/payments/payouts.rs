@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use super::provider::Scripted;
 use super::restores::lost_id;
-use super::world::{Person, World, key, usual};
+use super::world::{Person, World, usual};
 
 /// A shop in test mode, and a seller who has 20 dollars due. A service runs only when the test says so.
 struct Shop {
@@ -110,7 +110,7 @@ async fn the_transfer_of_another_ledger_with_the_same_id_settles_no_request() {
 async fn a_restored_request_is_closed_unsent_and_a_lost_transfer_is_recorded() {
     let (mut shop, request) = Shop::with_request().await;
     let lost = NewTransfer { payout: PayoutId(lost_id()), amount_minor: 500, ..request };
-    shop.payouts().transfer("lost", key(Service::Payments).key_id(), &lost).await.unwrap();
+    shop.payouts().transfer("lost", &shop.world.shop_name(), &lost).await.unwrap();
     shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     assert_eq!(shop.serve(ProviderKind::StripeTest).await, [lost]);
     let balance = shop.balance().await;
@@ -122,7 +122,7 @@ async fn a_lost_transfer_is_recorded_although_no_request_is_open() {
     let (mut shop, request) = Shop::with_request().await;
     shop.serve(ProviderKind::StripeTest).await;
     let lost = NewTransfer { payout: PayoutId(lost_id()), amount_minor: 500, ..request };
-    shop.payouts().transfer("lost", key(Service::Payments).key_id(), &lost).await.unwrap();
+    shop.payouts().transfer("lost", &shop.world.shop_name(), &lost).await.unwrap();
     shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     shop.serve(ProviderKind::StripeTest).await;
     assert_eq!(shop.balance().await["paidOut"], 25);
@@ -176,7 +176,7 @@ async fn a_restore_to_before_the_first_payout_finds_the_transfers_and_pauses() {
     let (seller, currency) = (seller.as_str().unwrap().parse().unwrap(), "USD".parse().unwrap());
     let lost =
         NewTransfer { payout: PayoutId(lost_id()), seller, currency, amount_minor: 500, account: "acct_1".into() };
-    shop.payouts().transfer("lost", key(Service::Payments).key_id(), &lost).await.unwrap();
+    shop.payouts().transfer("lost", &shop.world.shop_name(), &lost).await.unwrap();
     shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     shop.serve(ProviderKind::StripeTest).await;
     assert_eq!(shop.balance().await["paidOut"], 5);
@@ -187,7 +187,7 @@ async fn a_restore_to_before_the_first_payout_finds_the_transfers_and_pauses() {
 async fn below_version_9_a_comparison_books_only_the_ledgers_own_transfers() {
     let (mut shop, request) = Shop::at_version(8).await;
     shop.send_outside(&request, 500).await;
-    shop.payouts().transfer("made", key(Service::Payments).key_id(), &request).await.unwrap();
+    shop.payouts().transfer("made", &shop.world.shop_name(), &request).await.unwrap();
     shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     shop.serve(ProviderKind::StripeTest).await;
     let balance = shop.balance().await;

@@ -115,6 +115,8 @@ pub struct Scripted {
     pub earlier_refund: Option<ProviderRefund>,
     /// The name of the ledger that all listed charges carry.
     pub ledger: Option<String>,
+    /// The time of creation that all listed charges have, in seconds since the Unix epoch.
+    pub created_s: Option<u64>,
     pub script: Script,
 }
 
@@ -246,7 +248,7 @@ impl PaymentProvider for Scripted {
     }
 
     fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>> {
-        let named = |intent| Intent { ledger: self.ledger.clone(), ..intent };
+        let named = |intent| Intent { ledger: self.ledger.clone(), created_s: self.created_s, ..intent };
         self.bank.list(after).map_ok(move |all| all.into_iter().map(named).collect()).boxed()
     }
 }

@@ -2,6 +2,7 @@
 //! real backups; these cover the older cluster versions.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Router;
 use axum::body::Body;
@@ -14,8 +15,9 @@ use holdfast_ledger::id::{Id, OrderId, PaymentId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::Feature;
 use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
+use holdfast_services::key::ServiceKey;
 use holdfast_services::payments::PaymentProgress;
-use holdfast_services::payments::provider::{Charge, ChargeStatus, Dispute, PaymentProvider};
+use holdfast_services::payments::provider::{Authorization, Charge, ChargeStatus, Dispute, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
@@ -27,7 +29,7 @@ use tokio::sync::Semaphore;
 use super::provider::Scripted;
 use super::world::{World, key, usual};
 
-fn charge(order: OrderId, payment: PaymentId) -> Charge {
+pub fn charge(order: OrderId, payment: PaymentId) -> Charge {
     let (ledger, token) = (key(Service::Payments).key_id().to_string(), "tok_visa".to_string());
     Charge {
         payment,
@@ -125,11 +127,48 @@ async fn a_reconciliation_leaves_known_and_new_charges_alone() {
 
 #[tokio::test(start_paused = true)]
 async fn a_reconciliation_leaves_the_charges_of_another_ledger_alone() {
-    let world = World::new(usual()).await;
-    let provider = Arc::new(Scripted { ledger: Some("another".into()), ..Scripted::default() });
-    let foreign = created(&provider.bank, OrderId(lost_id()), PaymentId(lost_id())).await;
-    restore_and_reconcile(&world, provider.clone()).await;
-    assert_eq!(provider.bank.known(&foreign).unwrap().standing, ChargeStatus::Created);
+    // An older shop may use the same key file.
+    for name in ["another", key(Service::Payments).key_id()] {
+        let world = World::new(usual()).await;
+        let provider = Arc::new(Scripted { ledger: Some(name.into()), ..Scripted::default() });
+        let foreign = created(&provider.bank, OrderId(lost_id()), PaymentId(lost_id())).await;
+        restore_and_reconcile(&world, provider.clone()).await;
+        assert_eq!(provider.bank.known(&foreign).unwrap().standing, ChargeStatus::Created);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_shop_keeps_its_name_through_new_keys_and_restores() {
+    for version in [Feature::ShopIds.since() - 1, Feature::ShopIds.since()] {
+        let world = World::at_version(usual(), version).await;
+        let name = world.shop_name();
+        assert_eq!(name == key(Service::Payments).key_id(), !Feature::ShopIds.enabled(version));
+        let provider = Arc::new(Scripted { ledger: Some(name.clone()), ..Scripted::default() });
+        let lost = created(&provider.bank, OrderId(lost_id()), PaymentId(lost_id())).await;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        world.as_system(ServiceKey::from_seed(Service::Payments, &[9; 32]).register()).await;
+        restore_and_reconcile(&world, provider.clone()).await;
+        assert_eq!((world.shop_name(), provider.bank.known(&lost).unwrap().standing), (name, ChargeStatus::Voided));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_guests_address_returns_with_a_charge_that_is_refunded_or_in_transit() {
+    for token in ["tok_visa", "tok_bank_100000"] {
+        let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+        let ((ticket, _), mut guest) = (a_ticket_and_a_buyer(&world.url).await, Client::anonymous(&world.url));
+        guest.post("/api/users/guest", json!({})).await.is(201);
+        let charge = charge(guest.order(&ticket).await.parse().unwrap(), PaymentId(lost_id()));
+        let charge = Charge { guest_email: Some("lost@example.org".into()), token: token.into(), ..charge };
+        let id = sandbox.create_intent("lost:1", &charge).await.unwrap();
+        if sandbox.authorize("", &id, token, None).await == Ok(Authorization::Held) {
+            sandbox.capture("", &id).await.unwrap();
+            sandbox.give_back(&id, None).unwrap();
+        }
+        restore_and_reconcile(&world, sandbox).await;
+        assert_eq!(lost_charges(&world).await[0]["inTransit"] == true, token != "tok_visa");
+        assert_eq!(guest.get("/api/users/me").await.body["email"], "lost@example.org", "{token}");
+    }
 }
 
 #[tokio::test(start_paused = true)]

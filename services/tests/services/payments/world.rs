@@ -67,6 +67,11 @@ impl World {
         Signed::new(Arc::new(self.api()), key(service), "holdfast", clock::wall())
     }
 
+    /// Returns the name that the shop's new charges and transfers get.
+    pub fn shop_name(&self) -> String {
+        self.node.read_now(holdfast_ledger::query::shop_names).expect("the state").remove(0)
+    }
+
     /// Returns a payment as the payments service sees it.
     pub async fn payment(&self, id: &str) -> Value {
         self.signed(Service::Payments).get(&format!("/api/services/payments/{id}")).await.expect("the payment")

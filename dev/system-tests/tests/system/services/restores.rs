@@ -149,6 +149,7 @@ async fn no_charge_begins_while_the_provider_cannot_be_compared() {
     // While Stripe fails, the service also probes it, by listing one charge.
     let compares = |row: &Value| row["endpoint"] == "list" && row["query"]["limit"] != json!(["1"]);
     let requests = shop.requests(|row| compares(row) || row["endpoint"] == "create").await;
-    let last: Vec<_> = requests.iter().rev().take(3).map(|row| json!([row["endpoint"], row["status"]])).collect();
-    assert_eq!(last, [json!(["create", 200]), json!(["list", 200]), json!(["list", 500])]);
+    let created = requests.iter().position(|row| row["endpoint"] == "create").expect("a charge");
+    let failed = requests.iter().rposition(|row| row["status"] == 500).expect("a failed comparison");
+    assert!(failed + 1 < created, "a comparison succeeds before the charge: {requests:?}");
 }
