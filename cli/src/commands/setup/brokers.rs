@@ -25,6 +25,8 @@ const GREETING_BYTES_MAX: u64 = 1 << 16;
 /// The time for consumers to finish events, and for a new broker to copy all streams, in seconds.
 const CONSUMERS_WAIT_S: u64 = 15;
 const REPLICAS_WAIT_S: u64 = 600;
+/// The time within which a copy has usually ended, in seconds.
+const REPLICAS_USUAL_S: u64 = 60;
 /// The time within which a broker tries its routes again.
 const ROUTES_WAIT: Duration = Duration::from_secs(35);
 
@@ -171,6 +173,11 @@ pub async fn wait_for_replicas(shop: &Shop, machines: &Machines) -> Result<(), F
         }
         Ok(())
     };
+    if host::until(REPLICAS_USUAL_S, &check).await.is_ok() {
+        return Ok(());
+    }
+    // NATS 2.10.27 can elect the leader of a new cluster without counting the third server, until that one restarts.
+    say!("  A stream still lacks a replica. Run `systemctl restart nats-server` on one new machine after the other.");
     host::until(REPLICAS_WAIT_S, check).await
 }
 
