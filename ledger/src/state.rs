@@ -59,6 +59,8 @@ pub(crate) struct Fronts {
     pub outbox: Option<Front>,
     /// The time of the last restore; 0 if there was none. Always exact.
     pub restored_ms: u64,
+    /// The event up to which all emails are done; `None` until a service has reported. Always exact.
+    pub emails_upto: Option<u64>,
     /// Whether locks on the tickets of a banned or erased seller may be left.
     pub sellers_closing: bool,
     /// The last order that has its refunds, while those from before version 7 are migrated. Always exact.

@@ -325,7 +325,7 @@ features! {
     LiveSellers = 12,
     /// A new shop has an id of its own, by which its charges name it.
     ShopIds = 12,
-    /// A restore begins the retention of the stored events again, because their emails may still wait.
+    /// Stored events stay longer while their emails wait, and a restore begins their retention again.
     RestoredEvents = 12,
 }
 

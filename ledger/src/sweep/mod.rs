@@ -24,6 +24,7 @@ impl<S: Read> State<S> {
         self.read_pay_by_front()?;
         self.read_production_migration()?;
         self.read_refund_migration()?;
+        self.read_emails_front()?;
         self.read_outbox_front()
     }
 

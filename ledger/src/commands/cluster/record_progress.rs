@@ -50,5 +50,6 @@ pub(crate) fn run<S: Write>(
             reply = Reply::Done;
         }
     }
+    entry.state.read_emails_front()?;
     Ok(reply)
 }

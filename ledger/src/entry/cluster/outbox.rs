@@ -4,6 +4,7 @@
 //! version 4 of the cluster, the events of an entry share rows. A row's key is the number of its last event. The first
 //! row at or after a number is then the one that contains it. An older row has one event, so it follows the same rule.
 
+use crate::entities::{ConsumerId, ProgressRow};
 use crate::entry::Entry;
 use crate::event::{EventBody, More};
 use crate::state::State;
@@ -11,6 +12,9 @@ use crate::storage::event_row::{Emitted, EventRow, Front, ROW_EVENTS_MAX};
 use crate::storage::store::{Order, Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
+
+/// How many times its retention an event is kept while its email may wait. By default, that is as long as the stream keeps it.
+const WAITING_RETENTIONS: u64 = 14;
 
 impl<S: Read> State<S> {
     /// Returns at most `max` rows from the one with event `from_seq` to the last that ends before `to_seq`.
@@ -33,14 +37,32 @@ impl<S: Read> State<S> {
         Ok(())
     }
 
+    pub(crate) fn read_emails_front(&mut self) -> Result<(), StoreError> {
+        let mut ends = Vec::new();
+        for consumer in [ConsumerId::Emails, ConsumerId::LockEmails, ConsumerId::Notices] {
+            let row: Option<ProgressRow> = self.row(Table::Progress, consumer.key())?;
+            ends.extend(row.map(|row| row.progress.done.first().map_or(0, |(_, last)| *last)));
+        }
+        self.fronts.emails_upto = ends.into_iter().min();
+        Ok(())
+    }
+
     /// Returns whether a sweep would drop events. The stream must have them, and their retention must have ended.
-    /// Since version 12 it begins again at a restore, which may come days after the last email was sent.
     pub(crate) fn outbox_is_due(&self) -> bool {
-        let restored_ms = if Feature::RestoredEvents.enabled(self.meta.version) { self.fronts.restored_ms } else { 0 };
-        self.fronts.outbox.is_some_and(|first| {
-            first.last_seq <= self.meta.outbox_acked
-                && first.time_ms.max(restored_ms) + self.meta.policy.outbox_retention_ms <= self.meta.now_ms
-        })
+        self.fronts.outbox.is_some_and(|first| first.last_seq <= self.meta.outbox_acked && self.has_expired(first))
+    }
+
+    /// Returns whether the retention of a row has ended. Since version 12, it begins again at a restore, which may come days
+    /// after the backup, and it is longer while emails wait. A restored shop has no other copy of their events.
+    fn has_expired(&self, row: Front) -> bool {
+        let (mut begun_ms, mut retention_ms) = (row.time_ms, self.meta.policy.outbox_retention_ms);
+        if Feature::RestoredEvents.enabled(self.meta.version) {
+            begun_ms = begun_ms.max(self.fronts.restored_ms);
+            if self.fronts.emails_upto.is_some_and(|upto| upto < row.last_seq) {
+                retention_ms = retention_ms.saturating_mul(WAITING_RETENTIONS);
+            }
+        }
+        begun_ms.saturating_add(retention_ms) <= self.meta.now_ms
     }
 
     /// Returns the number of events that the stream does not have yet.
@@ -84,9 +106,8 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         }
         let (first, acked) = (self.state.meta.outbox_first, self.state.meta.outbox_acked);
-        let retention_ms = self.state.meta.policy.outbox_retention_ms;
         for row in self.state.event_rows(first, Some(acked + 1), max)? {
-            if row.time_ms + retention_ms > self.now_ms() {
+            if !self.state.has_expired(Front::from(&row)) {
                 break;
             }
             self.state.remove(Table::Outbox, &row.last_seq().to_be_bytes())?;
@@ -100,6 +121,7 @@ impl<S: Write> Entry<'_, S> {
 mod tests {
     use super::*;
     use crate::command::{Actor, Batch, Command, Submitted};
+    use crate::entities::Progress;
     use crate::invariants::check_invariants;
     use crate::limits::PAGE_ROWS_MAX;
     use crate::market::{Market, OPENING_MS};
@@ -151,6 +173,27 @@ mod tests {
             assert_eq!(market.state.meta().outbox_first == 1, is_kept, "version {version}");
             market.ask_at(restored_ms + retention_ms, &Actor::System, None, Command::Tick);
             assert!(market.state.meta().outbox_first > 1);
+        }
+    }
+
+    #[test]
+    fn events_stay_longer_while_their_emails_wait_from_version_12() {
+        let since = Feature::RestoredEvents.since();
+        for (version, retentions, is_sent, is_kept) in
+            [(since - 1, 1, false, false), (since, 13, false, true), (since, 14, false, false), (since, 1, true, false)]
+        {
+            let (mut market, before) = market();
+            market.ask(&Actor::System, Command::RaiseVersion { to: version, certificate: None });
+            let last = market.state.meta().event_seq;
+            market.ask(&Actor::System, Command::AckOutbox { upto: last, losses: 0 });
+            let done = Progress::of_events(1, if is_sent { last } else { before });
+            let reports = vec![(ConsumerId::Emails, done), (ConsumerId::Notices, Progress::of_events(1, last))];
+            market.ask(&Actor::System, Command::RecordProgress { lineage: 0, reports, tagged: Default::default() });
+            let now_ms = market.state.meta().now_ms + retentions * market.state.meta().policy.outbox_retention_ms;
+            market.ask_at(now_ms, &Actor::System, None, Command::Tick);
+            let first = if is_kept { before + 1 } else { last + 1 };
+            assert_eq!(market.state.meta().outbox_first, first, "{version} {retentions} {is_sent}");
+            assert_eq!(check_invariants(&market.state), Ok(()));
         }
     }
 
