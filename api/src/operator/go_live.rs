@@ -41,7 +41,9 @@ fn facts(app: &App, state: &Ledger) -> Result<GoLiveView, StoreError> {
         Provider::StripeLive => "stripe_live",
     };
     let mut organisers_without_profile = 0;
-    for (id, organiser) in query::organisers(state, None, PAGE_ROWS_MAX)?.rows {
+    let organisers = query::organisers(state, None, PAGE_ROWS_MAX)?;
+    let nobody_approved = organisers.next.is_none() && organisers.rows.iter().all(|(_, organiser)| !organiser.approved);
+    for (id, organiser) in organisers.rows {
         let is_active = organiser.shows > 0 && query::personal(state, id)?.is_some();
         organisers_without_profile += u32::from(is_active && query::profile(state, id)?.is_none());
     }
@@ -50,6 +52,7 @@ fn facts(app: &App, state: &Ledger) -> Result<GoLiveView, StoreError> {
         payments_off: !settings.takes_payments,
         provider_webhooks: app.monitor.webhooks(),
         organisers_without_profile,
+        nobody_approved,
         sellers: state.sellers()?.into(),
         provider: provider.into(),
         test_email: query::test_email(state)?.map(test_email_view),

@@ -40,6 +40,9 @@ impl Check {
 
 fn sellers(facts: &GoLiveView) -> (bool, String) {
     let state = match (facts.sellers, &*facts.provider) {
+        (SellersName::Approved, _) if facts.nobody_approved => {
+            return (false, "Only approved accounts, and none is approved. Approve yours to sell.".into());
+        }
         (SellersName::Approved, _) => "Only approved accounts.",
         _ if facts.pays_out => "Anybody with an account, and they are paid out.",
         _ if facts.payments_off => "Anybody with an account.",
@@ -176,6 +179,7 @@ mod tests {
         assert!(sellers(&facts(json!({"provider": "stripe_test"}))).1.contains("Payouts are off"));
         assert!(!sellers(&facts(json!({}))).1.contains("Payouts are off"));
         assert!(sellers(&facts(json!({"provider": "stripe_live", "sellers": "approved"}))).0);
+        assert!(!sellers(&facts(json!({"sellers": "approved", "nobodyApproved": true}))).0);
     }
 
     #[test]

@@ -16,6 +16,9 @@ use crate::wire::shapes::{EntityId, Time};
 #[serde(rename_all = "camelCase")]
 pub struct GoLiveView {
     pub sellers: SellersName,
+    /// Whether no account is approved. Only a shop with up to 100 organisers is searched.
+    #[serde(default)]
+    pub nobody_approved: bool,
     /// `sandbox`, `stripe_test` or `stripe_live`.
     pub provider: Cow<'static, str>,
     /// The last test of the mail server. Absent if there was none.
