@@ -488,7 +488,7 @@ export interface UserCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };
@@ -514,7 +514,7 @@ export interface UserUpdated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };
@@ -540,7 +540,7 @@ export interface UserBanned {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };
@@ -741,7 +741,7 @@ export interface UserApiKeyCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };
@@ -1123,7 +1123,7 @@ export interface UserSalesSummarised {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };
@@ -1204,7 +1204,7 @@ export interface UserTicketsRequested {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };
@@ -1347,7 +1347,7 @@ export interface UserTicketsMoved {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };
@@ -1373,7 +1373,7 @@ export interface UserResaleOffered {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };
@@ -1462,7 +1462,7 @@ export interface UserNotified {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
     orderId?: string;
     payoutId?: string;
   };

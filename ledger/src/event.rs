@@ -180,6 +180,8 @@ pub enum News {
     },
     /// The account for bank transfers was set, changed or removed. Since version 11 of the cluster.
     BankAccountChanged,
+    /// The only order whose tickets `user:tickets_requested` is for. Since version 12 of the cluster.
+    OrderResent(OrderId),
 }
 
 /// The refund that has changed an order, as it was then.

@@ -1,4 +1,4 @@
-//! The subject of `user:notified`.
+//! The subject of `user:notified`, and the order of `user:tickets_requested`.
 
 use holdfast_ledger::event::News;
 use holdfast_ledger::id::{OrderId, PayoutId};
@@ -26,6 +26,7 @@ pub enum NewsKind {
     DeliveryPostponed,
     PayoutByHand,
     BankAccountChanged,
+    OrderResent,
 }
 
 /// News of a delivery names its order, and news of a payout its id and amount.
@@ -68,6 +69,7 @@ impl From<News> for UserNews {
                 of_payout(NewsKind::PayoutByHand, payout, amount_minor, currency)
             }
             News::BankAccountChanged => of(NewsKind::BankAccountChanged, None),
+            News::OrderResent(order) => of(NewsKind::OrderResent, Some(order)),
             News::DeliveryAwaited(order) => of(NewsKind::DeliveryAwaited, Some(order)),
             News::DeliveryReminder(order) => of(NewsKind::DeliveryReminder, Some(order)),
             News::DeliverySent(order) => of(NewsKind::DeliverySent, Some(order)),

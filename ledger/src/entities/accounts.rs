@@ -86,6 +86,8 @@ tagged_fields! {
         6 => linked: Vec<UserId>, since Feature::OrderLinks.since();
         /// Present once a guest's address was proved by a link that is not sent with an order.
         7 => proved_by_request: (), since Feature::OrderLinks.since();
+        /// When a guest's tickets last came from another address. Earlier links do not open them.
+        8 => readdressed_ms: u64, since Feature::OrderLinks.since();
     }
 }
 

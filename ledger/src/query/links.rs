@@ -3,6 +3,7 @@
 use super::guests::{holders, of_holders, owners, owners_of_order};
 use super::pages::{Cursor, Page};
 use super::{accounts, orders, record, tickets};
+use crate::email::folded;
 use crate::entities::{Purpose, SignedIn, Transfer};
 use crate::id::{Id, OrderId, PaymentId, TicketId, UserId};
 use crate::limits::{GUEST_ORDERS_MAX, LINKED_ORDERS_MAX, PAGE_ROWS_MAX};
@@ -118,6 +119,47 @@ pub fn namesakes_orders_before<S: Read>(
         }
     }
     Ok(newest(found))
+}
+
+/// Returns whether a guest's tickets have come from another address after a link was signed.
+pub fn is_readdressed_after<S: Read>(state: &State<S>, guest: UserId, signed_s: u64) -> Result<bool, StoreError> {
+    let readdressed_ms = accounts::user(state, guest)?.and_then(|user| user.tagged.readdressed_ms);
+    Ok(readdressed_ms.is_some_and(|ms| ms / 1_000 > signed_s))
+}
+
+/// Leaves out the orders that have come to `address` after a link was signed.
+pub fn orders_addressed_before<S: Read>(
+    state: &State<S>,
+    (ids, address): (Vec<OrderId>, &str),
+    signed_s: u64,
+) -> Result<Vec<OrderId>, StoreError> {
+    let mut kept = Vec::new();
+    for id in ids {
+        let Some(order) = orders::order(state, id)? else { continue };
+        let mut is_later = false;
+        for owner in owners_of_order(state, &order)? {
+            let is_there = accounts::personal(state, owner)?.is_some_and(|it| folded(&it.email) == folded(address));
+            is_later |= is_there && is_readdressed_after(state, owner, signed_s)?;
+        }
+        kept.extend((!is_later).then_some(id));
+    }
+    Ok(kept)
+}
+
+/// Returns a guest's orders that have tickets for them, or that wait for a bank transfer.
+pub fn findable_orders<S: Read>(state: &State<S>, guest: UserId) -> Result<Vec<OrderId>, StoreError> {
+    state.findable_orders(guest).map(newest)
+}
+
+/// Returns the guests of an address who have tickets, or else those whose order waits for a bank transfer.
+pub fn guests_to_find<S: Read>(state: &State<S>, address: &str) -> Result<Vec<UserId>, StoreError> {
+    let mut guests = super::guests::guests_with_purchases(state, address)?;
+    if guests.is_empty() {
+        for guest in state.guests_at(address)? {
+            guests.extend((!state.findable_orders(guest)?.is_empty()).then_some(guest));
+        }
+    }
+    Ok(guests)
 }
 
 /// Returns as many of the newest orders as one link opens.

@@ -94,7 +94,8 @@ pub use imported::{
     imported_ticket, ticket_of_file, tickets_of_file,
 };
 pub use links::{
-    has_asked_for_tickets, linked_session, namesakes_orders_before, of_session, orders_before, orders_named,
+    findable_orders, guests_to_find, has_asked_for_tickets, is_readdressed_after, linked_session,
+    namesakes_orders_before, of_session, orders_addressed_before, orders_before, orders_named,
 };
 pub use lost_charges::{
     WATCHED_CHARGES_MAX, last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled, watched_lost_charges,

@@ -69,7 +69,7 @@ impl Reach {
                 return Ok(Reach { orders: None, proves: true });
             }
             // A corrected address or an operator has caused the email, so it stands for the confirmation.
-            Subject::All => query::orders_before(state, guest, u64::MAX)?,
+            Subject::All => query::findable_orders(state, guest)?,
             Subject::Unknown => {
                 let orders = query::orders_before(state, guest, u64::MAX)?;
                 if orders.len() == 1 { orders } else { Vec::new() }
@@ -168,12 +168,18 @@ pub async fn open(
         let user = query::successor(state, link.sub)?;
         let email = query::personal(state, user)?.map(|personal| personal.email);
         let Some(email) = email.filter(is_mailbox) else { return Ok(None) };
+        if query::is_readdressed_after(state, link.sub, signed_s)? {
+            return Ok(None);
+        }
         let orders = match &link.reach.orders {
-            Some(orders) => Some(orders.clone()),
-            None if is_fresh || !versions::has_order_links(state.meta().version) => None,
-            None => Some(orders_when_signed(state, user, &email, signed_s)?),
+            Some(orders) => orders.clone(),
+            None if is_fresh || !versions::has_order_links(state.meta().version) => {
+                return Ok(Some((user, email, None)));
+            }
+            None => orders_when_signed(state, user, &email, signed_s)?,
         };
-        Ok(Some((user, email, orders)))
+        let orders = query::orders_addressed_before(state, (orders, &email), signed_s)?;
+        Ok(Some((user, email, Some(orders))))
     };
     let (user, email, orders) = app.read(Consistency::Linearizable, find).await?.value.ok_or_else(bad_link)?;
     let (agent, nobody) = (agent::label(&headers), Actor::Anonymous.in_language(language::of_request(&app, &headers)));

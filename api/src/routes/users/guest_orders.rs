@@ -68,7 +68,13 @@ pub async fn find(State(app): State<App>, headers: HeaderMap, body: JsonBody) ->
         errors.settle(forms)?
     };
     AttemptOwner::Stranger(forms[0].to_lowercase()).count(&app, "find tickets")?;
-    let read = |state: &Ledger| Ok(guest_at(state, &forms)?.or(account_at(state, &forms)?.map(|(user, ..)| user)));
+    let read = |state: &Ledger| {
+        let mut guests = Vec::new();
+        for form in &forms {
+            guests.extend(query::guests_to_find(state, form)?);
+        }
+        Ok(guests.first().copied().or(account_at(state, &forms)?.map(|(user, ..)| user)))
+    };
     let user = app.read(Consistency::Linearizable, read).await?.value.unwrap_or_else(nobody);
     // The ledger rejects unknown and banned users, and those with too many emails. The response does not reveal it.
     let _ = app.propose(Actor::Anonymous, None, Command::RequestTickets { user }).await?;

@@ -122,6 +122,43 @@ async fn only_a_request_gets_a_link_that_proves_the_address_and_only_for_an_hour
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_link_stays_ended_when_its_address_is_set_again() {
+    for others in [0, 1] {
+        let (world, email) = (World::fresh().await, new_email());
+        let mut buyer = guest(Client::anonymous(&world.url)).await;
+        for _ in 0..others {
+            buy(&mut buyer, &email).await;
+        }
+        let order = buy(&mut buyer, &email).await;
+        let (link, path) = (link_about(&world, &buyer.user_id().await, &order).await, format!("/api/orders/{order}"));
+        clock::advance(Duration::from_secs(5)).await;
+        for address in [new_email(), email] {
+            buyer.put(&format!("{path}/email"), json!({ "email": address })).await.is(200);
+        }
+        rejected(&Client::anonymous(&world.url).post(OPEN, link).await, 400, "link_invalid", Some("token"));
+        let holder = buyer.get(&path).await.is(200).body["userId"].as_str().unwrap().to_string();
+        assert_eq!(orders(&opened(&world.url, &link_about(&world, &holder, &order).await).await).await, [order]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_guest_who_is_paying_is_found_too_and_delays_the_erasure_of_their_address() {
+    let (world, email) = (World::fresh().await, new_email());
+    let (mut paying, mut other) =
+        (guest(Client::anonymous(&world.url)).await, guest(Client::anonymous(&world.url)).await);
+    let (first, second) = (buy(&mut paying, &email).await, buy(&mut other, &email).await);
+    let id = paying.user_id().await;
+    let lock = Show::standing(&world.url, 20, 9).await.order(&paying, json!({"quantity": 1})).await.is(201).id();
+    let mut reader = opened(&world.url, &found_link(&world, &mut other).await).await;
+    assert_eq!(orders(&reader).await, [second, first]);
+
+    assert_eq!(reader.send("DELETE", "/api/users/me", Some(json!({}))).await.code(), "guest_has_order");
+    paying.delete(&format!("/api/orders/{lock}")).await.is(204);
+    reader.send("DELETE", "/api/users/me", Some(json!({}))).await.is(204);
+    assert_eq!(mailer(&world).await.get(&format!("/api/services/users/{id}/contact")).await.body["erased"], true);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_service_that_names_no_order_gets_a_link_to_one_at_most() {
     let (world, email) = (World::shared().await, new_email());
     let (mut buyer, mut service) = (guest(Client::anonymous(&world.url)).await, mailer(world).await);

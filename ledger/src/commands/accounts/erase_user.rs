@@ -9,6 +9,7 @@
 //! - Since version 10, the guests of ended holds with the same address are erased too. The user must have proved the
 //!   address, or an operator must erase them.
 //! - Since version 12, nobody is erased while an order of theirs waits for a bank transfer, which may be on its way.
+//! - Since version 12, a guest who has proved the address also erases its other guests with orders, unless one has a live order.
 //! - Live orders are cancelled. Orders and tickets remain, under an id without a name. Nobody can lock the user's
 //!   tickets, as with a banned seller.
 //!
@@ -37,10 +38,33 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
     if entry.has(Feature::TransfersBeforeStart) {
         check_no_bank_transfer(entry, id)?;
     }
+    for guest in namesakes(entry, caller, id)? {
+        erase(entry, guest)?;
+    }
     if entry.has(Feature::HoldChanges) && (entry.user_required(id)?.verified || caller.user() != Ok(id)) {
         erase_ended_holds(entry, id)?;
     }
     erase(entry, id)
+}
+
+/// Returns the other guests with orders at the address that the caller has proved as a guest. They could not join the caller.
+fn namesakes<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -> Result<Vec<UserId>, Stop> {
+    let (user, mut found) = (entry.user_required(id)?, Vec::new());
+    let has_proved = caller.session().is_ok_and(|(caller, session)| caller == id && user.has_proved(session));
+    if !has_proved || !entry.has(Feature::OrderLinks) {
+        return Ok(found);
+    }
+    for guest in entry.state.guests_at(&entry.state.address_of(id)?)? {
+        if guest == id || entry.state.findable_orders(guest)?.is_empty() || entry.user_required(guest)?.banned {
+            continue;
+        }
+        entry.reclaim_user(guest)?;
+        if let Some(order) = entry.live_order_of(guest)? {
+            return Err(Refusal::GuestHasOrder { order }.into());
+        }
+        found.push(guest);
+    }
+    Ok(found)
 }
 
 fn check_no_bank_transfer<S: Write>(entry: &mut Entry<S>, id: UserId) -> Result<(), Stop> {

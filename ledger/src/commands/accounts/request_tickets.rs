@@ -1,7 +1,7 @@
 //! `RequestTickets`: requests an email with a user's tickets. By anybody. Since version 7 of the cluster.
 //!
 //! The caller has proved nothing but the knowledge of an address, so a user gets a few such emails a day. A guest needs
-//! a purchase.
+//! a purchase, or since version 12 an order that waits for a bank transfer.
 //!
 //! Story: "tickets are sent again".
 
@@ -13,7 +13,7 @@ use crate::storage::store::Write;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, id: UserId) -> Decided {
     let mut user = recipient(entry, id)?;
-    if user.guest.is_some() && !entry.state.has_purchases(id)? {
+    if user.guest.is_some() && !entry.state.has_purchases(id)? && entry.state.findable_orders(id)?.is_empty() {
         return Err(Refusal::OrderNotFound.into());
     }
     entry.open_request(id, &mut user, Purpose::Tickets)?;

@@ -11,7 +11,8 @@
 //! and its own guest joins them.
 //!
 //! Since version 12, only the fresh link of "Find my tickets" is sent as this command, and the others as `OpenOrders`. A
-//! session that proved the address before has ended, because a forwarded ticket may have begun it.
+//! session that proved the address before has ended, because a forwarded ticket may have begun it. The orders of guests
+//! who cannot join, as while they pay, are opened as by their own links.
 //!
 //! Stories: "a guest buys and claims an account", "a link opens all orders of its address", "a links session ends at
 //! version 12".
@@ -22,6 +23,7 @@ use crate::entities::{Guest, Personal};
 use crate::entry::{Decided, Entry, settle};
 use crate::event::EventType;
 use crate::id::{SessionId, UserId};
+use crate::limits::LINKED_ORDERS_MAX;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
@@ -94,5 +96,18 @@ fn open<S: Write>(entry: &mut Entry<S>, id: UserId, agent: &str, collects: bool)
         entry.close_unproven_sessions(id, &mut user)?;
         entry.put_user(id, &user);
     }
+    if entry.has(Feature::OrderLinks) {
+        link_namesakes(entry, (id, session))?;
+    }
     Ok(Reply::SignedIn { user: id, session, epoch: user.epoch })
+}
+
+fn link_namesakes<S: Write>(entry: &mut Entry<S>, (id, session): (UserId, SessionId)) -> Result<(), StoreError> {
+    for guest in entry.state.guests_at(&entry.state.address_of(id)?)?.into_iter().take(LINKED_ORDERS_MAX) {
+        let orders = entry.state.findable_orders(guest)?;
+        if guest != id && !orders.is_empty() && entry.user_required(guest)?.in_good_standing() {
+            entry.link_orders((id, session), guest, &orders)?;
+        }
+    }
+    Ok(())
 }

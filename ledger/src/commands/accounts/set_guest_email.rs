@@ -56,6 +56,7 @@ pub(crate) fn change<S: Write>(entry: &mut Entry<S>, id: UserId, session: Option
         user.tagged.proven_earlier = None;
     })?;
     if has_tickets {
+        entry.end_links(id)?;
         if !is_proven {
             entry.replace_codes(id)?;
             tell_former_address(entry, id, &personal.email)?;

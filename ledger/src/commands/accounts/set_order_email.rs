@@ -62,6 +62,7 @@ pub(crate) fn change<S: Write>(
     };
     entry.split_off(id, holder)?;
     if order.is_sold() {
+        entry.end_links(holder)?;
         if session.is_none_or(|session| !user.has_proved(session)) {
             entry.replace_codes(holder)?;
             entry.report_moved(order.user, Some(id))?;

@@ -3,10 +3,10 @@
 //! The guest who has such orders gets a copy of the visitor's session, which names them. No token names the copy: a node
 //! acts by it only in a request about one of those orders.
 
-use crate::entities::{Session, SessionFields};
+use crate::entities::{Order, Session, SessionFields, Ticket};
 use crate::entry::{Caller, Entry};
 use crate::id::{OrderId, SessionId, UserId};
-use crate::limits::LINKED_ORDERS_MAX;
+use crate::limits::{GUEST_ORDERS_MAX, LINKED_ORDERS_MAX};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError, Write};
@@ -21,6 +21,22 @@ impl<S: Read> State<S> {
         }
         let row: Option<Session> = self.row(Table::Sessions, &keys::pair(user.0, session.0))?;
         Ok(row.and_then(|row| row.tagged.orders))
+    }
+
+    /// Returns the orders that a guest has bought, holds tickets of, or has yet to pay by bank transfer. None below version 12.
+    pub(crate) fn findable_orders(&self, guest: UserId) -> Result<Vec<OrderId>, StoreError> {
+        let mut found = Vec::new();
+        if !Feature::OrderLinks.enabled(self.meta.version) {
+            return Ok(found);
+        }
+        for id in self.ids_under(Table::OrdersByUser, guest.as_bytes(), GUEST_ORDERS_MAX as usize)? {
+            let order: Order = self.row_required(Table::Orders, id.as_bytes())?;
+            found.extend((order.is_sold() || order.awaits_bank_transfer()).then_some(OrderId(id)));
+        }
+        for ticket in self.received(guest)? {
+            found.extend(self.row_required::<Ticket>(Table::Tickets, ticket.as_bytes())?.bought_by());
+        }
+        Ok(found)
     }
 
     /// Returns the orders that links have opened for a session, by the guests among `linked` who have them.
@@ -68,6 +84,16 @@ impl<S: Write> Entry<'_, S> {
         self.state.put(Table::Sessions, &key, &Session { tagged: SessionFields { orders: Some(all) }, ..own })?;
         keep_latest(user.tagged.linked.get_or_insert_default(), owner);
         self.put_user(id, &user);
+        Ok(())
+    }
+
+    /// Ends the links to a guest's orders, so that they stay ended if the former address is set again.
+    pub fn end_links(&mut self, guest: UserId) -> Result<(), StoreError> {
+        if self.has(Feature::OrderLinks) {
+            let mut user = self.user_required(guest)?;
+            user.tagged.readdressed_ms = Some(self.now_ms());
+            self.put_user(guest, &user);
+        }
         Ok(())
     }
 

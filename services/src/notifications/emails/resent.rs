@@ -1,4 +1,5 @@
 //! The email with all of a user's tickets. It follows "Find my tickets", a corrected address, or an operator's request.
+//! Staff send only those of one order.
 
 use serde::Deserialize;
 
@@ -14,29 +15,30 @@ const REQUESTED: &str = "email-somebody-asked-us-send";
 #[serde(rename_all = "camelCase")]
 struct HeldTicket {
     ticket_id: TicketId,
+    order_id: OrderId,
 }
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
-    if received.kind().0 != EventType::UserTicketsRequested {
-        return Ok(());
-    }
-    let user = UserId(about.entity);
-    mailer.locale_of(user, None).await?.scope(resend(mailer, about, user)).await
+    let (EventType::UserTicketsRequested, Body::User(user)) = received.kind() else { return Ok(()) };
+    let order = user.news.and_then(|news| news.order_id);
+    mailer.locale_of(user.id, None).await?.scope(resend(mailer, about, user.id, order)).await
 }
 
-async fn resend(mailer: &Mailer, about: About<'_>, user: UserId) -> Result<(), HandlerError> {
+async fn resend(mailer: &Mailer, about: About<'_>, user: UserId, order: Option<OrderId>) -> Result<(), HandlerError> {
     let held = mailer.api.get::<Vec<HeldTicket>>(&format!("/api/services/users/{user}/tickets?upcoming=true")).await;
-    let tickets: Vec<TicketId> = found(held)?.into_iter().flatten().map(|held| held.ticket_id).collect();
+    let held = found(held)?.into_iter().flatten().filter(|held| order.is_none_or(|order| held.order_id == order));
+    let tickets: Vec<TicketId> = held.map(|held| held.ticket_id).collect();
+    let opens = order.map_or(Opens::All, Opens::order);
     let Some(purchase) = mailer.tickets(&tickets).await? else {
-        let content = EmailContent::new(RESENT, about, t!("email-your-tickets-and-orders").into(), t!(REQUESTED))
-            .says(t!("email-link-leads-orders-address"))
-            .leads_in(about, t!("email-show-your-orders"), "/orders", Opens::All);
+        let content = EmailContent::new(RESENT, about, t!("email-your-tickets-and-orders").into(), t!(REQUESTED));
+        let content = if order.is_none() { content.says(t!("email-link-leads-orders-address")) } else { content };
+        let content = content.leads_in(about, t!("email-show-your-orders"), "/orders", opens);
         return mailer.send(user, &content).await;
     };
     let content =
         EmailContent::new(RESENT, about, t!("email-your-tickets-event", event = purchase.event), t!(REQUESTED))
             .says(t!("email-here-tickets-again-use"))
             .lists(purchase)
-            .leads_in(about, t!("email-show-your-tickets"), "/my/tickets", Opens::All);
+            .leads_in(about, t!("email-show-your-tickets"), "/my/tickets", opens);
     mailer.send_with_tickets(user, content, &tickets, None).await
 }

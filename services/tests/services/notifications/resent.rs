@@ -1,6 +1,7 @@
 //! Tickets that are sent again, and the daily limit of emails with tickets.
 
 use holdfast_ledger::entities::{JobKind, Recipient};
+use holdfast_ledger::event::News;
 
 use super::notices::{announce, notice, payer};
 use super::transfers::{holds, only, sent};
@@ -26,6 +27,18 @@ async fn a_guest_gets_their_codes_and_a_link_five_times_a_day() {
     let parts = ["/auth/guest?token", "about-all&", "%2Fmy%2Ftickets", "application/pdf"];
     only(&sent(&routes, &[requested(1)]).await, "tickets-resent", &parts);
     assert_eq!(sent(&routes, &Vec::from_iter((1..8).map(requested))).await.names().len(), 5);
+}
+
+#[tokio::test(start_paused = true)]
+async fn staff_send_only_the_tickets_and_the_link_of_one_order() {
+    let routes = routes_of_guest();
+    holds(&routes, buyer());
+    let other = OrderId(buyer().0);
+    for (order, path) in [(order(), "%2Fmy%2Ftickets"), (other, "%2Forders")] {
+        let more = More::News(News::OrderResent(order));
+        let emails = sent(&routes, &[Event { more, ..requested(1) }]).await;
+        only(&emails, "tickets-resent", &[&format!("about-{order}&"), path]);
+    }
 }
 
 #[tokio::test(start_paused = true)]
