@@ -3,6 +3,8 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use super::store_contact::StoreContact;
+
 /// A backup counts as recent for at least this long, because writing and finding one take time.
 const RECENT_MIN: Duration = Duration::from_secs(600);
 
@@ -12,11 +14,12 @@ pub struct BackupStatus {
     interval: Duration,
     /// 0 until one was seen.
     written_ms: AtomicU64,
+    pub contact: StoreContact,
 }
 
 impl BackupStatus {
     pub fn new(interval: Duration) -> BackupStatus {
-        BackupStatus { interval, written_ms: AtomicU64::new(0) }
+        BackupStatus { interval, written_ms: AtomicU64::new(0), contact: StoreContact::default() }
     }
 
     /// Records the time at which the store's newest backup was written.

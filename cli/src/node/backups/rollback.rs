@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_api::app::backup_status::BackupStatus;
 use holdfast_raft::archive::{ArchiveStatus, ArchiveStore, Archiver, Position, SegmentName};
 use holdfast_raft::node::{Node, ProblemKind};
 use tokio::sync::SetOnce;
@@ -41,6 +42,7 @@ pub struct RollbackGuard {
     data: PathBuf,
     /// Whether `holdfast setup` has made the node, which then has its own commands.
     is_of_setup: bool,
+    status: Arc<BackupStatus>,
     standing: Mutex<Standing>,
     has_responded: SetOnce<()>,
     /// Held during a comparison, which hangs if the store does.
@@ -48,12 +50,18 @@ pub struct RollbackGuard {
 }
 
 impl RollbackGuard {
-    pub fn new(node: Node, target: Target, data: PathBuf, is_of_setup: bool) -> RollbackGuard {
+    pub fn new(
+        node: Node,
+        target: Target,
+        data: PathBuf,
+        is_of_setup: bool,
+        status: Arc<BackupStatus>,
+    ) -> RollbackGuard {
         let remembered = std::fs::read_to_string(data.join(REPLACED)).unwrap_or_default();
         let successor = remembered.split_once(' ').filter(|(own, _)| *own == target.cluster_id).map(|(_, it)| it);
         let standing = Mutex::new(successor.map_or(Standing::Sells, |it| Standing::WasReplacedBy(it.into())));
         let (has_responded, is_compared) = Default::default();
-        RollbackGuard { node, target, data, is_of_setup, standing, has_responded, is_compared }
+        RollbackGuard { node, target, data, is_of_setup, status, standing, has_responded, is_compared }
     }
 
     fn standing(&self) -> MutexGuard<'_, Standing> {
@@ -114,8 +122,16 @@ impl RollbackGuard {
         }
     }
 
+    /// Reads the notice whenever a sale waits for that. `store` has a worker of its own, because other requests may hang.
+    pub async fn read_for_sales(self: Arc<Self>, store: StoreClient) {
+        loop {
+            self.status.contact.serve(self.read_notice(&store)).await;
+        }
+    }
+
     /// Reads the cluster's notice, and stops the node if it names a successor.
     async fn read_notice(&self, store: &StoreClient) -> Result<Option<Notice>, Failure> {
+        let begun_ms = self.node.agreed_time_ms();
         let (notice, path) = (store.call(Step::Notice).await?, self.data.join(REPLACED));
         let _ = self.has_responded.set(());
         let remembered = if let Some(Notice::ReplacedBy(successor)) = &notice {
@@ -125,6 +141,7 @@ impl RollbackGuard {
         } else if self.resume() {
             tokio::task::spawn_blocking(move || std::fs::remove_file(path)).await
         } else {
+            self.status.contact.observe(begun_ms);
             return Ok(notice);
         };
         if let Ok(Err(error)) = remembered {

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_api::app::store_contact;
 use holdfast_raft::archive::{ArchiveStatus, Archiver};
 use holdfast_raft::node::Node;
 use tokio::sync::oneshot;
@@ -45,7 +46,7 @@ impl Backups {
         let (health, archive) = (Health::new(node.clone()), ArchiveStatus::new(node.clone()));
         let target = job::target(&node, &schedule, &data);
         let compared = Target { timeout: ARCHIVE_TIMEOUT.min(target.timeout), ..target.clone() };
-        let guard = Arc::new(RollbackGuard::new(node.clone(), compared, data.clone(), is_of_setup));
+        let guard = Arc::new(RollbackGuard::new(node.clone(), compared, data.clone(), is_of_setup, status.clone()));
         let store = StoreClient::new(target);
         let (mut others, mut archiver, (stop, stopped)) = (JoinSet::new(), JoinSet::new(), oneshot::channel());
         if let Some(interval) = schedule.archive_interval {
@@ -58,6 +59,7 @@ impl Backups {
         }
         others.spawn(health.clone().watch_as_follower(store.another(ARCHIVE_TIMEOUT), schedule.clone()));
         others.spawn(guard.clone().follow_notices(store.another(NOTICE_TIMEOUT)));
+        others.spawn(guard.clone().read_for_sales(store.another(store_contact::ATTEMPT_TIMEOUT)));
         others.spawn(guard.clone().check_with_first_quorum());
         others.spawn(job::run(
             node,
