@@ -22,6 +22,12 @@ pub async fn requested() {
     }
 }
 
+/// Keeps SIGINT and SIGTERM from ending a child that ends with its parent. systemd and terminals send them to both.
+pub fn leave_to_parent() {
+    // A handler stays installed when its stream is dropped.
+    let _ = (signal(SignalKind::interrupt()), signal(SignalKind::terminate()));
+}
+
 /// Keeps SIGHUP from ending the process. Log rotation and closed terminals send it, and certificates are reloaded anyway
 /// when their files change.
 pub fn survive_hangups() {

@@ -32,6 +32,7 @@ pub struct Backups {
     archiver: JoinSet<()>,
     stop: oneshot::Sender<()>,
     guard: Arc<RollbackGuard>,
+    archive: ArchiveStatus,
 }
 
 impl Backups {
@@ -67,10 +68,10 @@ impl Backups {
             data,
             GuardedStore { store, guard: guard.clone() },
             health,
-            archive,
+            archive.clone(),
             status,
         ));
-        Backups { others, archiver, stop, guard }
+        Backups { others, archiver, stop, guard, archive }
     }
 
     /// Waits for the comparison with the store, unless that does not respond. If the comparison fails, it is repeated
@@ -87,10 +88,12 @@ impl Backups {
 
     /// Uploads the last entries, so that a restore after a clean stop loses nothing.
     pub async fn stop(self) {
-        let Backups { others, mut archiver, stop, .. } = self;
+        let Backups { others, mut archiver, stop, archive, .. } = self;
         drop((others, stop));
         if tokio::time::timeout(LAST_UPLOAD_TIMEOUT, archiver.join_next()).await.is_err() {
             tracing::warn!("the last entries are not archived: the backup store did not respond in time");
+        } else if let Some(failure) = archive.failure() {
+            tracing::warn!("the last entries are not archived: {failure}");
         }
     }
 }

@@ -112,6 +112,8 @@ impl Process {
 
 /// Runs the steps on standard input until the node closes it or exits. This is the worker process.
 pub async fn serve_steps() -> Result<(), Failure> {
+    // A node that stops still needs its worker for the last upload.
+    crate::stop::leave_to_parent();
     let mut cache = Cache::default();
     while let Some((target, step, content)) = tokio::task::spawn_blocking(read_request).await.map_err(broken)?? {
         let mut running = std::pin::pin!(steps::run(&target, step, content, &mut cache));

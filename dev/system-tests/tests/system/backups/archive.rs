@@ -85,6 +85,24 @@ impl ArchivingNode {
     }
 }
 
+/// systemd sends SIGTERM to all processes of a unit at once (`KillMode` in systemd.kill(5)).
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stop_of_all_processes_archives_the_last_sale() {
+    let mut shop = ArchivingNode::open("60000").await;
+    let ticket = sell(&shop.cluster, "last").await;
+    let threads = fs::read_dir(format!("/proc/{}/task", shop.cluster.members[0].pid().expect("it runs")));
+    let children = |thread: fs::DirEntry| fs::read_to_string(thread.path().join("children")).unwrap_or_default();
+    let workers: String = threads.expect("its threads").flatten().map(children).collect();
+    assert!(!workers.is_empty());
+    for worker in workers.split_whitespace() {
+        let worker = rustix::process::Pid::from_raw(worker.parse().expect("a number")).expect("a process id");
+        // The worker of a finished step may have ended.
+        let _ = rustix::process::kill_process(worker, rustix::process::Signal::TERM);
+    }
+    assert_eq!(shop.cluster.stop(0).expect("it stops"), Some(0));
+    assert!(shop.backup(&["list"], 0)["reaches"]["index"].as_u64() >= Some(index_of(&ticket)));
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restore_replays_the_archive_to_its_end_a_time_or_an_entry() {
     let mut shop = ArchivingNode::open("100").await;
