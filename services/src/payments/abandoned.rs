@@ -2,7 +2,7 @@
 //!
 //! Nothing in this ledger records that the other one existed. But its charges have the shop's name, and the ids of
 //! another lineage. So the service reads the provider's newest charges when it starts, after the cluster was
-//! unavailable, and once an hour. Payments do not wait for that.
+//! unavailable, and regularly. Payments do not wait for that.
 //!
 //! The other ledger may yet be the one that goes on. So no charge is voided, refunded or made to complete an order.
 
@@ -25,6 +25,8 @@ use crate::versions::Versioned;
 
 /// Between two searches. Stripe allows an idle account 10,000 reads a month (<https://docs.stripe.com/rate-limits>).
 const INTERVAL: Duration = Duration::from_secs(3_600);
+/// The interval on the day after a restore, when an old server may still have sold.
+const INTERVAL_AFTER_RESTORE: Duration = Duration::from_secs(60);
 const RETRY_DELAY: Duration = Duration::from_secs(60);
 /// How long a buyer may take to pay a charge that was begun, in seconds.
 const OPEN_MAX_S: u64 = 86_400;
@@ -94,7 +96,9 @@ impl Search {
         pass.cursor = page.last().map(|last| last.id.clone());
         if is_last {
             self.since_s = Some(if pass.has_open { open_since_s } else { pass.begun_s });
-            (self.pass, self.due) = (None, Some(Instant::now() + INTERVAL));
+            let is_restored = deployment.restored_at.is_some_and(|restored_s| restored_s >= open_since_s);
+            let interval = if is_restored { INTERVAL_AFTER_RESTORE } else { INTERVAL };
+            (self.pass, self.due) = (None, Some(Instant::now() + interval));
         }
         Ok(())
     }
