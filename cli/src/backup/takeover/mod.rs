@@ -142,6 +142,8 @@ pub struct Silence<'a> {
     catalog: Catalog,
     /// One cluster of the shop.
     cluster: &'a str,
+    /// Those of its clusters that are not asked, because the caller controls them.
+    own: Vec<String>,
     /// Those of its clusters that are not replaced, as they were before the question.
     before: BTreeMap<String, Traces>,
     /// Whether a store that cannot record the takeover fails it.
@@ -158,18 +160,33 @@ impl<'a> Silence<'a> {
         claim: Option<&Claim<'_>>,
         may_be_read_only: bool,
     ) -> Result<Silence<'a>, Failure> {
-        let mut silence =
-            Silence { store, catalog: catalog.clone(), cluster, before: BTreeMap::new(), needs_record: false };
-        let wait = silence.ask(claim, may_be_read_only).await?;
+        Silence::new(store, catalog.clone(), cluster).wait(claim, may_be_read_only).await
+    }
+
+    /// Fails if a relative of `cluster` runs, apart from `present`. A store that fails stops nothing.
+    pub async fn check_others(store: &'a Store, cluster: &'a str, present: Option<String>) -> Result<(), Failure> {
+        let own = present.into_iter().chain([cluster.into()]).collect();
+        match (Silence { own, ..Silence::new(store, Catalog::default(), cluster) }).wait(None, true).await {
+            Err(failure) if failure.code == ErrorCode::StillLive => Err(failure),
+            _ => Ok(()),
+        }
+    }
+
+    fn new(store: &'a Store, catalog: Catalog, cluster: &'a str) -> Silence<'a> {
+        Silence { store, catalog, cluster, own: Vec::new(), before: BTreeMap::new(), needs_record: false }
+    }
+
+    async fn wait(mut self, claim: Option<&Claim<'_>>, may_be_read_only: bool) -> Result<Silence<'a>, Failure> {
+        let wait = self.ask(claim, may_be_read_only).await?;
         if !wait.is_zero() {
             tracing::info!("waiting {} s, in case a server of this shop still runs", wait.as_secs());
         }
         let began = Instant::now();
         while began.elapsed() < wait {
             tokio::time::sleep(POLL_INTERVAL).await;
-            silence.check().await?;
+            self.check().await?;
         }
-        Ok(silence)
+        Ok(self)
     }
 
     /// Writes the questions, and returns how long the responses may take.
@@ -209,7 +226,7 @@ impl<'a> Silence<'a> {
         let (store, mut all) = (self.store, BTreeMap::new());
         self.catalog = self.catalog.refreshed(store).await?;
         for cluster in self.catalog.family(self.cluster) {
-            if successor(store, cluster).await?.is_none() {
+            if self.own.iter().all(|own| own != cluster) && successor(store, cluster).await?.is_none() {
                 let response = read(store, cluster, RESPONSE).await?;
                 let written_ms = self.catalog.last_written_ms(store, cluster).await?;
                 all.insert(cluster.to_string(), Traces { response, written_ms });

@@ -13,8 +13,7 @@ async fn ask<'a>(
     claim: Option<&Claim<'_>>,
     may_be_read_only: bool,
 ) -> Result<(Silence<'a>, Duration), Failure> {
-    let mut silence =
-        Silence { store, catalog: Catalog::default(), cluster, before: BTreeMap::new(), needs_record: false };
+    let mut silence = Silence::new(store, Catalog::default(), cluster);
     let wait = silence.ask(claim, may_be_read_only).await?;
     Ok((silence, wait))
 }
@@ -135,4 +134,21 @@ async fn a_store_that_takes_no_question_rejects_a_takeover_unless_the_operator_v
     let rejected = ask(&store, A, None, false).await.err().unwrap();
     assert!(rejected.message.contains("--lineage"), "{rejected}");
     assert_eq!(ask(&store, A, None, true).await.unwrap().0.take_over(B).await, Ok(()));
+}
+
+#[tokio::test]
+async fn going_back_is_rejected_only_while_a_relative_runs_elsewhere() {
+    let (_dir, store) = empty_store().await;
+    put(&store, A, 0, 10, &[]).await;
+    put(&store, B, restore(&store, A, B).await, 11, &[]).await;
+    respond(&store, A).await.unwrap();
+    assert_eq!(Silence::check_others(&store, B, Some(A.into())).await, Ok(()));
+    let responds = async {
+        while notice(&store, A).await.unwrap().is_none() {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        respond(&store, A).await.unwrap();
+    };
+    let (checked, ()) = tokio::join!(Silence::check_others(&store, B, None), responds);
+    assert_eq!(checked.unwrap_err().code, ErrorCode::StillLive);
 }

@@ -156,12 +156,13 @@ async fn set_up(run: &mut Run, args: &SetupArgs) -> Result<(), Failure> {
         file.ok_or_else(|| Failure::usage(format!("--from: there is no {}, so name your copy", paths::SHOP_FILE)))
     };
     if args.restore {
+        let flags = restore::Flags { until: args.until.as_deref(), cluster: args.cluster.as_deref() };
         if run.state.task == Some(Task::Restore) || !found::shop_runs(run).await {
-            let flags = restore::Flags { until: args.until.as_deref(), cluster: args.cluster.as_deref() };
             return restore::restore(run, &needed(file)?, flags).await;
         }
         let remedy = "To replace its ledger by a backup, first run `systemctl stop holdfast` on all its machines";
-        if !run.state.is_restored {
+        let is_repeated = run.state.restoring.as_ref().is_none_or(|done| done.is_meant(&done.store, flags, true));
+        if !run.state.is_restored || !is_repeated {
             return Err(host::refused(format!("this machine is part of a shop that runs. {remedy}")));
         }
         say!("This shop was restored already. {remedy}.");

@@ -29,7 +29,7 @@ pub struct Flags<'a> {
 
 impl Restoring {
     /// Returns whether a repeated command means this restore. Without `--until`, it keeps a ledger that is restored.
-    fn is_meant(&self, store: &str, flags: Flags, is_restored: bool) -> bool {
+    pub(super) fn is_meant(&self, store: &str, flags: Flags, is_restored: bool) -> bool {
         let parsed = |until: Option<&str>| until.and_then(|until| parse_until(until).ok()).unwrap_or(Until::End);
         self.store == store
             && flags.cluster.is_none_or(|wanted| self.cluster.starts_with(&wanted.trim().to_ascii_lowercase()))
@@ -53,7 +53,8 @@ pub async fn restore(run: &mut Run, file: &ShopFile, flags: Flags<'_>) -> Result
     let restoring = match earlier {
         Some(earlier) if earlier.is_meant(&shop.backups.store, flags, is_restored) => {
             let until = earlier.until.as_ref().map_or("its end".into(), |until| format!("--until {until}"));
-            say!("The restore of cluster {} up to {until} goes on. Another --until begins it again.", earlier.cluster);
+            let again = "Another --until begins it again, and `--until end` restores everything";
+            say!("The restore of cluster {} up to {until} goes on. {again}.", earlier.cluster);
             changes::write(file)?;
             earlier
         }

@@ -14,6 +14,7 @@ use super::state::{Former, Run, Task};
 use super::{apply, certificates, changes, checks, found, paths, reopen};
 use crate::backup::catalog::{Catalog, time};
 use crate::backup::store::now_ms;
+use crate::backup::takeover::Silence;
 use crate::backup::{Store, given_up};
 use crate::failure::Failure;
 
@@ -180,6 +181,9 @@ async fn begin(run: &mut Run, is_redo: bool) -> Result<(), Failure> {
             changes::show(&former.settings()?);
             let (directory, cluster) = (former.directory(), former.cluster().unwrap_or_default());
             say!("The ledger in {directory} is cluster {cluster}, and has no sale after {}.", time(former.moved_ms));
+            if let Ok(store) = checks::open_store(&former.settings()?).await {
+                Silence::check_others(&store, &cluster, present.clone()).await?;
+            }
             // The other machines of three may be running again.
             if former.machines.as_ref().is_none_or(Machines::is_lone) && !sells_here(run).await? {
                 reopen::check_no_other_sells(&former.settings()?).await?;
