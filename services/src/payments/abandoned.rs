@@ -16,9 +16,8 @@ use tracing::warn;
 
 use super::deployment::shop_names;
 use super::lost_charges;
-use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderKind};
+use super::provider::{CLOCK_MARGIN_S, ChargeStatus, Intent, PaymentProvider, ProviderKind};
 use super::reconcile::ReconcileError;
-use super::recovery::CLOCK_MARGIN_S;
 use super::row::payments_of;
 use crate::client::Signed;
 use crate::versions::Versioned;

@@ -29,15 +29,13 @@ use tracing::{error, info, warn};
 use super::abandoned;
 use super::deployment::shop_names;
 use super::lost_charges::{self, provider_key};
-use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
+use super::provider::{CLOCK_MARGIN_S, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
 use super::reconcile::{ROWS_MAX, ReconcileError};
 use super::row::{PaymentRow, payments_of, report_step};
 use super::step::VOID_HELD;
 use crate::client::{RequestError, Signed};
 use crate::versions::Versioned;
 
-/// Allows for the difference between ledger time and the provider's clock, in seconds.
-pub(super) const CLOCK_MARGIN_S: u64 = 15 * 60;
 /// Charges that are resolved at the same time.
 const CONCURRENCY: usize = 16;
 
