@@ -107,7 +107,8 @@ async fn a_second_account_finds_no_way_to_sell_by_any_page_route_or_key() {
 #[tokio::test(start_paused = true)]
 async fn the_checklist_shows_the_state_of_each_line() {
     let world = World::fresh().await;
-    let operator = Browser::signed_in_at(&world.url, &Person::operator(&world).await.email).await;
+    let email = Person::operator(&world).await.email;
+    let operator = Browser::signed_in_at(&world.url, &email).await;
     Show::standing(&world.url, 5, 9).await;
     let mut first = operator.get("/operator").await.is(200).has_not(">Ready<").has("get no receipts: 1.");
     for state in
@@ -116,6 +117,8 @@ async fn the_checklist_shows_the_state_of_each_line() {
         first = first.has(state);
     }
     operator.submit(SELLERS, &format!("{SELLERS}/policy"), &[("policy", "approved")]).await.is(303);
+    operator.get("/operator").await.is(200).has_not(">Ready<").has("none is approved");
+    operator.submit(SELLERS, &format!("{SELLERS}/approve"), &[("email", &email)]).await.is(303);
     operator.submit("/operator/go-live", "/operator/go-live/test-email", &[]).await.is(303);
     let linked =
         world.with(with_flags([HelpAddress, TermsUrl, PrivacyUrl].map(|link| (link, "https://tickets.example/page"))));
