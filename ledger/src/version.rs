@@ -24,6 +24,14 @@ pub type Version = u8;
 /// The version of an empty state. The founder of a cluster raises it at once to the newest that it knows.
 pub const FIRST: Version = 1;
 
+/// The version of the last release. A node raises an older cluster to it before it serves clients.
+pub const SERVED_MIN: Version = 11;
+
+/// Returns whether a cluster at `version` has been raised past the last release. Other crates check nothing else.
+pub const fn is_raised(version: Version) -> bool {
+    version > SERVED_MIN
+}
+
 macro_rules! features {
     ($($(#[$doc:meta])* $name:ident = $since:literal,)+) => {
         /// A behaviour or format that a cluster has from some version on.
