@@ -8,8 +8,7 @@ use serde::Deserialize;
 
 use crate::failure::Failure;
 
-/// The variable with which commands find a cluster. Before [`LISTEN`] existed, it also set the address of a node's
-/// operator listener.
+/// The variable with which commands find a cluster.
 const ASK: &str = "HOLDFAST_OPERATOR";
 pub const LISTEN: &str = "HOLDFAST_OPERATOR_LISTEN";
 
@@ -95,17 +94,13 @@ impl ListenAddress {
     }
 }
 
-/// Returns the address to listen on from [`ASK`], if that is one address of this machine. A list, or another machine's
-/// address, names the nodes to query.
-pub fn listen_by_old_variable() -> Option<ListenAddress> {
-    let typed: ListenAddress = std::env::var(ASK).ok()?.parse().ok()?;
-    let address = typed.resolve(ASK).ok()?;
-    TcpListener::bind((address.ip(), 0)).is_ok().then_some(typed)
-}
-
-/// Returns the same for a node that accepts any other port as well, so the address must be free.
-pub fn free_by_old_variable() -> Option<ListenAddress> {
-    listen_by_old_variable().filter(|typed| typed.resolve(ASK).is_ok_and(|address| TcpListener::bind(address).is_ok()))
+/// Fails if [`ASK`] is one address of this machine, at which commands would look for a node that listens elsewhere.
+pub fn check_commands_find(listener: SocketAddr) -> Result<(), Failure> {
+    let asked = std::env::var(ASK).ok().and_then(|typed| typed.parse::<ListenAddress>().ok()?.resolve(ASK).ok());
+    match asked.filter(|asked| *asked != listener && TcpListener::bind((asked.ip(), 0)).is_ok()) {
+        Some(asked) => Err(Failure::usage(format!("{ASK} is only for commands: to listen at {asked}, set {LISTEN}"))),
+        None => Ok(()),
+    }
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use holdfast_ledger::entities::{BrandingChange, Language};
 use holdfast_ledger::query;
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 
-use crate::addresses::{self, LISTEN, ListenAddress};
+use crate::addresses::{LISTEN, ListenAddress};
 use crate::client::{ApiRequest, Client};
 use crate::failure::Failure;
 use crate::node;
@@ -52,7 +52,7 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
     let http = args.http.resolve("--http")?;
     let settings = Settings {
         data: Some(args.data),
-        operator: Some(args.operator.or_else(addresses::free_by_old_variable).unwrap_or(any_port.clone())),
+        operator: Some(args.operator.unwrap_or(any_port.clone())),
         peer: Some(any_port),
         public_url: args.public_url,
         cors_origins: args.cors_origins,

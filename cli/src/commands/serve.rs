@@ -31,14 +31,18 @@ impl ServeArgs {
     pub fn settings(self) -> Result<Settings, Failure> {
         let file = self.config.as_deref().map(Settings::read).transpose()?.unwrap_or_default();
         let TlsArgs { tls_cert, tls_key, tls_ca } = tls::given();
-        let operator = self.settings.operator.clone().or_else(addresses::listen_by_old_variable);
-        Ok(Settings { tls_cert, tls_key, tls_ca, operator, ..self.settings }.over(file))
+        Ok(Settings { tls_cert, tls_key, tls_ca, ..self.settings }.over(file))
     }
 }
 
 pub async fn run(args: ServeArgs) -> Result<(), Failure> {
     let stop_with_stdin = args.stop_with_stdin;
-    let settings = args.settings()?.resolve()?;
+    let given = args.settings()?;
+    let has_listener = given.operator.is_some();
+    let settings = given.resolve()?;
+    if !has_listener {
+        addresses::check_commands_find(settings.operator)?;
+    }
     let scheme = if settings.tls.is_some() { "https" } else { "http" };
     node::run(settings, stop_with_stdin, |addresses, _| {
         announce!("ready: {}  operator: {scheme}://{}", addresses.url, addresses.operator);

@@ -112,12 +112,11 @@ fn the_address_to_ask_is_not_the_address_to_listen_on() {
         let mut command = dev(&dir.path().join(format!("dev-{}", variable.len())), any);
         Running::start(command.env("HOLDFAST_OPERATOR", variable)).says("Holdfast is ready: ");
     }
-    let mut other = Command::new(program());
-    let free = format!("127.0.0.1:{}", free_port());
-    other.args(["serve", "--bootstrap", "--http", any, "--peer", any, "--data"]).arg(dir.path().join("other"));
-    // A single address of this machine is the address to listen on, as before.
-    let ready = Running::start(other.env("HOLDFAST_OPERATOR", &free)).says("ready: ");
-    assert!(ready.ends_with(&free), "{ready}");
+    let other = dir.path().join("other");
+    let serve = ["serve", "--bootstrap", "--http", any, "--peer", any, "--data", other.to_str().expect("UTF-8")];
+    let rejected = holdfast_with(&serve, &[("HOLDFAST_OPERATOR", &gone)]);
+    assert_eq!(rejected.status.code(), Some(2));
+    assert!(text(&rejected.stderr).contains("set HOLDFAST_OPERATOR_LISTEN"), "{}", text(&rejected.stderr));
 }
 
 #[test]
