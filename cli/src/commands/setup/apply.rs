@@ -176,7 +176,7 @@ async fn start_node(run: &mut Run, shop: &Shop, machines: &Machines, files: &[Fi
     if run.state.task == Some(Task::Found) && !run.state.is_open {
         choose_sellers(shop, machines).await?;
     }
-    if is_member && matches!(run.state.task, None | Some(Task::TakeOver)) {
+    if is_member && run.state.task.is_none() {
         seed(shop, machines).await?;
     }
     Ok(())

@@ -82,7 +82,7 @@ pub async fn check_mode(run: &Run, shop: &Shop) -> Result<(), Failure> {
     }
 }
 
-pub fn no_live_keys(shop: &Shop) -> Failure {
+fn no_live_keys(shop: &Shop) -> Failure {
     refused(match shop.stripe {
         Some(_) => {
             "the file has Stripe's test keys, with which nobody could pay in this live shop. Use the shop's own file"

@@ -7,9 +7,37 @@ use std::path::{Path, PathBuf};
 use super::machines::Machines;
 use super::render::{self, File, Readers};
 use super::shop_file::{Shop, ShopFile, digest};
-use super::state::Run;
+use super::state::{Run, Task};
 use super::{host, paths};
 use crate::failure::Failure;
+
+/// The settings of a machine that was set up by hand. The generated files would take their place.
+const HAND_WRITTEN: [&str; 6] = [
+    "/etc/holdfast/node.toml",
+    "/etc/holdfast/node.env",
+    "/etc/holdfast/payments.env",
+    "/etc/holdfast/notifications.env",
+    "/etc/nginx/conf.d/holdfast.conf",
+    "/etc/profile.d/holdfast.sh",
+];
+
+/// Fails on a machine that was set up by hand.
+pub fn check_none_is_hand_written(run: &Run) -> Result<(), Failure> {
+    if run.state.task == Some(Task::TakeOver) {
+        return Err(host::refused(
+            "release 0.7.0 has begun to take this machine over: finish with its `holdfast setup`",
+        ));
+    }
+    let found: Vec<&str> = HAND_WRITTEN.into_iter().filter(|path| host::exists(path)).collect();
+    if run.state.machines.is_some() || found.is_empty() {
+        return Ok(());
+    }
+    Err(host::refused(format!(
+        "this machine has settings that were written by hand: {}. To keep them, run `holdfast setup` of release 0.7.0, \
+         which takes them over. Otherwise move them away",
+        found.join(", ")
+    )))
+}
 
 /// Shows the generated files that somebody has edited, asks, and keeps copies. Changes none of them.
 pub fn review(run: &mut Run, shop: &Shop, machines: &Machines) -> Result<(), Failure> {
@@ -47,7 +75,7 @@ fn differences(found: &str, file: &File) -> Vec<String> {
 }
 
 /// Returns the lines of a text that another one lacks.
-pub fn only_in<'a>(text: &'a str, other: &'a str) -> impl Iterator<Item = &'a str> {
+fn only_in<'a>(text: &'a str, other: &'a str) -> impl Iterator<Item = &'a str> {
     text.lines().map(str::trim).filter(|line| !other.lines().any(|known| known.trim() == *line))
 }
 

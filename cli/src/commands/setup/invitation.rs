@@ -15,7 +15,7 @@ use super::machines::{self, Machine, Machines};
 use super::render::Readers;
 use super::shop_file::ShopFile;
 use super::state::{Invited, Run, Task};
-use super::{apply, changes, checks, files, found, members, paths, public_certificate, take_over, undo, update};
+use super::{apply, changes, checks, files, found, members, paths, public_certificate, undo, update};
 use crate::failure::Failure;
 
 const FILE: &str = "invitation";
@@ -174,11 +174,7 @@ async fn start_parts(run: &mut Run, invitation: &Invitation) -> Result<(), Failu
         run.state.is_restored = false;
         run.begin(Task::Join)?;
     }
-    run.once("Preparing the machine", async |run| {
-        take_over::set_old_files_aside()?;
-        apply::set_cluster_aside(run)
-    })
-    .await?;
+    run.once("Preparing the machine", async |run| apply::set_cluster_aside(run)).await?;
     run.step("Unpacking the invitation", async |run| {
         for path in packed() {
             let content = BASE64.decode(invitation.files[path].as_bytes()).unwrap_or_default();

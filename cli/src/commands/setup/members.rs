@@ -41,10 +41,6 @@ pub fn operators_with(
     Ok(Operators::over(tls::client(Some(&tls), TIMEOUT)?, &addresses))
 }
 
-pub fn operators_without_tls(address: Ipv4Addr) -> Result<Operators, Failure> {
-    Operators::started_here(&[format!("{address}:{}", machines::OPERATOR)], TIMEOUT)
-}
-
 /// Repeats a request that gets no response. The checks would take a node that has stalled for a moment for a dead one.
 async fn repeated<T>(request: impl AsyncFn() -> Result<T, Failure>) -> Result<T, Failure> {
     for _ in 1..ATTEMPTS {
@@ -90,10 +86,7 @@ pub async fn rollback(address: Ipv4Addr) -> Option<String> {
 
 /// Returns the members as a leader with a quorum sees them.
 pub async fn plan(addresses: impl IntoIterator<Item = Ipv4Addr>) -> Result<Plan, Failure> {
-    plan_at(&operators(addresses)?).await
-}
-
-pub async fn plan_at(operators: &Operators) -> Result<Plan, Failure> {
+    let operators = operators(addresses)?;
     let plan: Plan =
         repeated(async || operators.query("/cluster/plan", &Asked { change: None, basis: None }).await).await?;
     match show::has_quorum(&plan) {

@@ -27,7 +27,6 @@ mod resize;
 mod restore;
 mod shop_file;
 mod state;
-mod take_over;
 mod undo;
 mod update;
 pub mod variables;
@@ -45,8 +44,8 @@ use state::{Run, Task};
 
 /// Set up this machine for a shop, or apply a change of /etc/holdfast/shop.toml
 ///
-/// It configures and starts a node, a broker, both services and nginx. On a new machine it asks for the settings, and on
-/// one that was set up by hand it takes them over. If it is interrupted, run it again.
+/// It configures and starts a node, a broker, both services and nginx. On a new machine it asks for the settings. If it
+/// is interrupted, run it again.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub struct SetupArgs {
@@ -67,7 +66,7 @@ pub struct SetupArgs {
     /// Cluster to restore, by its id or the beginning of it; required if the store has several
     #[arg(long, requires = "restore", value_name = "ID")]
     cluster: Option<String>,
-    /// Directory of the authority that has issued the certificates of a shop that was set up by hand
+    /// Directory of the authority that has issued the shop's certificates, if this machine lacks it
     #[arg(long, conflicts_with_all = ["new", "restore"], value_name = "DIR")]
     authority: Option<PathBuf>,
     /// Only write the configuration below this directory, which must have no other; needs neither root nor a network
@@ -124,6 +123,7 @@ pub async fn run(args: SetupArgs) -> Result<(), Failure> {
         return files::write_below(out, ShopFile::read(from)?, &machines);
     }
     let run = &mut Run::start(args.yes).await?;
+    files::check_none_is_hand_written(run)?;
     match &args.command {
         None => set_up(run, &args).await,
         Some(SetupCommand::Invite(invited)) => invitation::invite(run, invited).await,
@@ -169,18 +169,17 @@ async fn set_up(run: &mut Run, args: &SetupArgs) -> Result<(), Failure> {
         undo::announce(run);
     }
     let is_known = run.state.machines.is_some();
-    if let Some(authority) = args.authority.as_deref().filter(|_| is_known) {
+    if let Some(authority) = &args.authority {
+        run.machines()?;
         certificates::bring_back(authority)?;
     }
     match run.state.task {
         Some(Task::Found) => found::new_shop(run, &needed(file)?, true).await,
-        Some(Task::TakeOver) => take_over::take_over(run, Some(needed(file)?), None).await,
         Some(Task::Adopt) => reopen::adopt(run, &needed(file)?).await,
         None if is_known && certificates::are_of_another_cluster() => reopen::adopt(run, &needed(file)?).await,
         _ if is_known => update::update(run, &needed(file)?).await,
         _ if host::member()?.is_none() => found::new_shop(run, &or_asked(file, true)?, args.new).await,
         _ if args.new => Err(host::refused(format!("--new: {} holds a ledger already", paths::DATA))),
-        _ if take_over::has_old_files() => take_over::take_over(run, file, args.authority.as_deref()).await,
         _ => reopen::adopt(run, &or_asked(file, false)?).await,
     }
 }

@@ -1,4 +1,4 @@
-//! Where a machine that `setup` has made keeps its files. Keys and certificates are where the guides of 0.5.0 put them.
+//! Where a machine that `setup` has made keeps its files.
 
 pub const PROGRAM: &str = "/usr/bin/holdfast";
 pub const SHOP_FILE: &str = "/etc/holdfast/shop.toml";

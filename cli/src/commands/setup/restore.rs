@@ -11,7 +11,7 @@ use super::host::{self, refused};
 use super::machines::Machines;
 use super::shop_file::{Shop, ShopFile};
 use super::state::{Restoring, Run, Task};
-use super::{apply, changes, checks, files, paths, reopen, take_over, undo};
+use super::{apply, changes, checks, files, paths, reopen, undo};
 use crate::backup::Store;
 use crate::backup::catalog::{Catalog, time};
 use crate::backup::plan::{Plan, Wanted, parse_until};
@@ -66,7 +66,6 @@ pub async fn restore(run: &mut Run, file: &ShopFile, flags: Flags<'_>) -> Result
     };
     run.once(MOVING_ASIDE, async |run| {
         reopen::close()?;
-        take_over::set_old_files_aside()?;
         apply::set_cluster_aside(run)
     })
     .await?;

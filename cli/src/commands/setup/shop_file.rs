@@ -274,7 +274,7 @@ fn with_scheme(server: String) -> String {
     }
 }
 
-pub fn is_bucket_setting(name: &str) -> bool {
+fn is_bucket_setting(name: &str) -> bool {
     format!("aws_{}", name.replace('-', "_")).parse::<AmazonS3ConfigKey>().is_ok()
 }
 
@@ -312,12 +312,6 @@ pub fn as_variables(prefix: &str, settings: &Table) -> Variables {
     }
     let name = |key: &str| format!("{prefix}{}", key.to_ascii_uppercase().replace('-', "_"));
     settings.iter().map(|(key, value)| (name(key), text(value))).collect()
-}
-
-/// Does the opposite for the variables with this prefix.
-pub fn as_settings(prefix: &str, variables: &Variables) -> Table {
-    let key = |name: &str| Some(name.strip_prefix(prefix)?.to_ascii_lowercase().replace('_', "-"));
-    variables.iter().filter_map(|(name, value)| Some((key(name)?, value.as_str().into()))).collect()
 }
 
 pub fn percent_encoded(text: &str) -> String {

@@ -25,6 +25,7 @@ const LOCK_WAIT_S: u64 = 30;
 pub enum Task {
     Found,
     Restore,
+    /// Only release 0.7.0 begins and finishes it.
     TakeOver,
     Join,
     Admit,

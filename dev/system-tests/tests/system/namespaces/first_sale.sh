@@ -8,7 +8,6 @@ UNITS='holdfast holdfast-payments holdfast-notifications'
 log_in() {
     cd /root
     ln -sf /desk/holdfast_*.deb .
-    [ ! -e /etc/profile.d/holdfast.sh ] || . /etc/profile.d/holdfast.sh
 }
 
 # unit NAME LINE…: installs the unit of a package, and starts it as Debian does.

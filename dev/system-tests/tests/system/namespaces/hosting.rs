@@ -79,7 +79,7 @@ impl Hosting {
 
     /// Returns the URLs of the mail server and the store. This mail server has neither TLS nor a login, and this store
     /// would take the first part of a host's name for the bucket.
-    pub fn servers(&self) -> (&'static str, String) {
+    fn servers(&self) -> (&'static str, String) {
         ("smtp://mail.example.org:25", format!("https://{}", self.store_address))
     }
 

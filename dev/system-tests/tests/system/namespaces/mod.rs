@@ -24,7 +24,6 @@ mod recovery;
 mod servers;
 mod shop;
 mod site;
-mod take_over;
 mod units;
 mod update;
 mod way_back;
