@@ -5,7 +5,6 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::payments::deployment::{Deployment, DeploymentRecord};
 use holdfast_ledger::command::{Actor, Command, Service};
-use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -15,34 +14,29 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, ReadQuery, precondition};
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
 /// The number of recent payments that are searched for the last charge.
 const RECENT_PAYMENTS: usize = 100;
-/// If the ledger cannot record a reconciliation, the service reconciles charges up to this age at every start.
+/// After a restore that has left no record, the service reconciles charges up to this age.
 const UNRECORDED_WINDOW_MS: u64 = 30 * 86_400_000;
 
-/// Returns the newest of the recent payments that has a charge, with the charge's id.
-fn last_charge(state: &Ledger) -> Result<Option<(PaymentId, String)>, StoreError> {
-    let recent = query::last_payments_upto(state, state.meta().lineage, RECENT_PAYMENTS)?;
-    Ok(recent.into_iter().find_map(|(id, payment)| Some((id, payment.intent_id?))))
+/// Returns whether the newest of the recent payments that has a charge was made since the last restore.
+fn has_charged(state: &Ledger) -> Result<bool, StoreError> {
+    let lineage = state.meta().lineage;
+    let recent = query::last_payments_upto(state, lineage, RECENT_PAYMENTS)?;
+    Ok(recent.iter().find(|(_, payment)| payment.intent_id.is_some()).is_some_and(|(id, _)| id.0.lineage() == lineage))
 }
 
 fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
     let (meta, deployment) = (state.meta(), state.deployment()?);
-    let has_record = versions::has_deployment(meta.version);
-    // A restore below version 6 has left no record, and the version may have been raised before the service started.
-    // Until the service has made a charge since, the ledger cannot tell.
+    // A restore below version 6 has left no record. Until the service has made a charge since, the ledger cannot tell.
     let may_lack_record = meta.lineage > 0 && deployment.restored_ms == 0 && deployment.unreconciled_from.is_none();
-    let last_charge = if !has_record || may_lack_record { last_charge(state)? } else { None };
-    let has_charged = last_charge.as_ref().is_some_and(|(payment, _)| payment.0.lineage() == meta.lineage);
-    let (restored_from, earliest_ms) = match !has_record || may_lack_record && !has_charged {
+    let (restored_from, earliest_ms) = match may_lack_record && !has_charged(state)? {
         true => (meta.lineage.checked_sub(1), meta.now_ms.saturating_sub(UNRECORDED_WINDOW_MS)),
         false => (deployment.unreconciled_from, 0),
     };
-    let last_intent_id = last_charge.filter(|_| !has_record).map(|(_, intent_id)| intent_id);
     // The backup is at least as new as its last payment.
     let last = restored_from.map(|lineage| query::last_payments_upto(state, lineage, 1)).transpose()?;
     let since_ms = last.map(|last| last.first().map_or(0, |(_, payment)| payment.created_ms).max(earliest_ms));
@@ -55,7 +49,7 @@ fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
         shop_names: query::shop_names(state)?,
         restored_at: (deployment.restored_ms > 0).then_some(deployment.restored_ms / 1_000),
         unreconciled_since: since_ms.map(|since_ms| since_ms / 1_000),
-        last_intent_id,
+        last_intent_id: None,
         has_payout_work: query::has_payout_work(state)?,
         has_payouts: query::has_payouts(state),
         has_lost_charges: !query::lost_charges_unsettled(state, None, 1)?.rows.is_empty(),
@@ -78,7 +72,7 @@ pub async fn show(
     Ok(json(StatusCode::OK, &seen.value, seen.index))
 }
 
-/// `POST /api/services/deployment`: records the provider, its rate limit, or a reconciliation. Requires cluster version 6.
+/// `POST /api/services/deployment`: records the provider, its rate limit, or a reconciliation.
 #[utoipa::path(
     post, path = "/api/services/deployment", tag = "services", security(("service" = [])), request_body = DeploymentRecord,
     responses((status = 200, description = "Recorded, or already recorded", body = Deployment))

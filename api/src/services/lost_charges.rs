@@ -66,7 +66,7 @@ pub async fn list(
 }
 
 /// `POST /api/services/lost-charges`: reports a charge. The charge completes its order if that is still possible;
-/// otherwise it is listed as lost. Requires cluster version 6.
+/// otherwise it is listed as lost.
 #[utoipa::path(
     post, path = "/api/services/lost-charges", tag = "services", security(("service" = [])), request_body = LostChargeRecord,
     responses((status = 200, description = "Recorded, or already recorded"))
@@ -126,7 +126,6 @@ pub async fn report_lost_charge(
 }
 
 /// `POST /api/services/lost-charges/:key/movements`: enters the refunds and disputes of a lost charge in its journal.
-/// Requires cluster version 8.
 #[utoipa::path(
     post, path = "/api/services/lost-charges/{key}/movements", tag = "services", security(("service" = [])),
     request_body = LostChargeMovements, responses((status = 200, description = "Recorded, or already recorded"))
@@ -145,7 +144,7 @@ pub async fn record_lost_movements(
 }
 
 /// `POST /api/services/lost-charges/:key/in-transit`: lists a lost charge that its bank is still processing, or drops it
-/// again. Requires cluster version 10.
+/// again.
 #[utoipa::path(
     post, path = "/api/services/lost-charges/{key}/in-transit", tag = "services", security(("service" = [])),
     request_body = ChargeInTransit, responses((status = 200, description = "Recorded, or already recorded"))
@@ -176,7 +175,7 @@ async fn take_in(
 
 /// Gives a guest the address that a restore has lost with their payment. It precedes the events about their charge.
 async fn return_address(app: &App, headers: &HeaderMap, order: OrderId, email: Option<String>) -> Result<(), ApiError> {
-    if let Some(email) = email.filter(|_| crate::versions::has_order_addresses(app.cluster_version())) {
+    if let Some(email) = email {
         propose(app, headers, Command::RecordLostAddress { order, email, tagged: Default::default() }).await?;
     }
     Ok(())

@@ -95,7 +95,7 @@ struct ReportBody {
 }
 
 /// `POST /api/services/test-emails/:id`: records what became of a test email. Only the first result of the last test
-/// counts. Requires cluster version 7.
+/// counts.
 #[utoipa::path(
     post, path = "/api/services/test-emails/{id}", tag = "services", security(("service" = [])),
     request_body = ReportBody, responses((status = 200, description = "Recorded, or outdated"))

@@ -7,12 +7,10 @@ use holdfast_events::wire::payments::steps::{
 use holdfast_ledger::command::{ChargeReport, Command, RefundResult};
 use holdfast_ledger::entities::{Fence, LateMoney};
 use holdfast_ledger::id::PaymentId;
-use holdfast_ledger::version::Version;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::extract::body::JsonBody;
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Raw};
 
@@ -105,14 +103,21 @@ pub(super) fn read(name: &str, body: &JsonBody) -> Result<StepReport, ApiError> 
     })
 }
 
-/// Returns the command that records a step. The caller adds the charge of an authorisation, which depends on the
-/// cluster's version.
-pub(super) fn command(payment: PaymentId, report: StepReport, cluster: Version) -> Result<Command, ApiError> {
+/// Returns the command that records a step.
+pub(super) fn command(payment: PaymentId, report: StepReport) -> Result<Command, ApiError> {
     Ok(match report {
         StepReport::Intent { intent_id } => Command::RecordIntent { payment, intent_id },
         StepReport::Action { url } => Command::RecordAction { payment, url: url.into() },
-        StepReport::Authorized { fence, .. } => {
-            Command::RecordAuthorized { payment, fence: parse_fence(&fence).ok_or_else(|| invalid("fence"))? }
+        StepReport::Authorized { fence, intent_id } => {
+            let fence = parse_fence(&fence).ok_or_else(|| invalid("fence"))?;
+            match intent_id {
+                // A restore can lose the record of a charge while the provider authorises it, and without that record
+                // nobody could capture or void it.
+                Some(intent_id) => {
+                    Command::RecordAuthorizedCharge { payment, fence, intent_id, tagged: Default::default() }
+                }
+                None => Command::RecordAuthorized { payment, fence },
+            }
         }
         StepReport::Declined { failure } => Command::RecordDeclined { payment, failure },
         StepReport::Captured {} => Command::RecordCaptured { payment },
@@ -156,7 +161,7 @@ pub(super) fn command(payment: PaymentId, report: StepReport, cluster: Version) 
             Command::RecordProviderRefunds { payment, version, refunds, disputed_minor }
         }
         StepReport::Movements(Movements { version, report }) => {
-            let tagged = if versions::has_named_cancellations(cluster) { report.tagged() } else { Default::default() };
+            let tagged = report.tagged();
             Command::RecordMovements { payment, version, report: Box::new(ChargeReport { tagged, ..report.into() }) }
         }
     })

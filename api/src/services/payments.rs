@@ -2,17 +2,13 @@
 //!
 //! Each step is a command that the payment's state makes idempotent, so it needs no idempotency key. A duplicate
 //! changes nothing. A stale one is rejected with a code that names the payment's current state.
-//!
-//! The steps for refunds, disputes and faults require cluster version 2. The service reads the version from each
-//! payment, and skips these steps below it.
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::convert;
 use holdfast_events::wire::payments::row::{PaymentRow, RefundRow};
-use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::{Actor, Command, Service};
+use holdfast_ledger::command::{Actor, Service};
 use holdfast_ledger::entities::{
     ChargeAccount, LateMoney, Order, OrderRefund, Payment, PaymentMethod, PaymentStep, Provider, RefundChannel,
 };
@@ -31,7 +27,6 @@ use crate::extract::paging::Paging;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, QueryOf, ReadQuery, precondition};
 use crate::routes::payments::{payment_and_order, refund_status};
-use crate::versions;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -281,21 +276,8 @@ pub async fn record(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let id: PaymentId = path_id(&id, "id")?;
-    let report = payment_steps::read(&step, &body)?;
-    let charge = if let StepReport::Authorized { intent_id, .. } = &report { intent_id.clone() } else { None };
-    let mut command = payment_steps::command(id, report, app.cluster_version())?;
+    let command = payment_steps::command(id, payment_steps::read(&step, &body)?)?;
     precondition::check_payment(&app, &headers, id).await?;
-    // A restore can lose the record of a charge while the provider authorises it, and without that record nobody could
-    // capture or void it.
-    if let Command::RecordAuthorized { payment, fence } = command
-        && let Some(intent_id) = charge
-    {
-        if versions::has_authorized_charges(app.node.status().version) {
-            command = Command::RecordAuthorizedCharge { payment, fence, intent_id, tagged: Default::default() };
-        } else {
-            app.propose(Actor::Service(caller.0), None, Command::RecordIntent { payment, intent_id }).await??;
-        }
-    }
     let done = app.propose(Actor::Service(caller.0), None, command).await??;
     shown(id, app.read_own(done.index, |state| PaymentAndOrder::read(state, id)).await?)
 }

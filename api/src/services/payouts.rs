@@ -118,7 +118,7 @@ pub async fn record_payout_report(
 impl Members for TransferComparison {}
 
 /// `POST /api/services/transfer-comparisons`: compares some of the provider's transfers with the books, and can book
-/// what they lack. Booking requires cluster version 9.
+/// what they lack.
 #[utoipa::path(
     post, path = "/api/services/transfer-comparisons", tag = "services", security(("service" = [])),
     request_body = TransferComparison,

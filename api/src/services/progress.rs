@@ -14,7 +14,6 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::roles::ServiceCaller;
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
@@ -27,10 +26,8 @@ struct ProgressView {
     #[schema(value_type = Vec<Vec<serde_json::Value>>)]
     consumers: Vec<(ConsumerId, Progress)>,
     /// The progress from before a restore, of consumers that have not reported since. Their next report replaces it.
-    /// Absent if the ledger records no progress.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Vec<Vec<serde_json::Value>>>)]
-    earlier: Option<Vec<(ConsumerId, Progress)>>,
+    #[schema(value_type = Vec<Vec<serde_json::Value>>)]
+    earlier: Vec<(ConsumerId, Progress)>,
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -47,18 +44,14 @@ struct ProgressReport {
 )]
 pub async fn read_progress(State(app): State<App>, caller: ServiceCaller) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
-    let read = |state: &Ledger| {
-        let is_recorded = versions::has_consumer_progress(state.meta().version);
-        let earlier = is_recorded.then(|| query::earlier_progress(state)).transpose()?;
-        Ok((state.meta().lineage, query::progress(state)?, earlier))
-    };
+    let read = |state: &Ledger| Ok((state.meta().lineage, query::progress(state)?, query::earlier_progress(state)?));
     let seen = app.read(Consistency::Linearizable, read).await?;
     let (lineage, consumers, earlier) = seen.value;
     let cluster = format!("{:032x}", app.node.status().cluster_id);
     Ok(json(StatusCode::OK, &ProgressView { cluster, lineage, consumers, earlier }, seen.index))
 }
 
-/// `POST /api/services/progress`: adds to those events. Requires cluster version 8.
+/// `POST /api/services/progress`: adds to those events.
 #[utoipa::path(
     post, path = "/api/services/progress", tag = "services", security(("service" = [])),
     request_body = ProgressReport,
