@@ -84,7 +84,7 @@ fn api(app: &App) -> Router {
     }
     routes
         .into_router()
-        .route_layer(from_fn(api_version::translate))
+        .route_layer(from_fn(api_version::check))
         .route_layer(from_fn_with_state(bodiless, no_body::reject))
         .fallback(no_route)
         .method_not_allowed_fallback(no_method)

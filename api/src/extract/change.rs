@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use holdfast_ledger::command::{Command, Edit};
 use holdfast_ledger::compat::edits::whole_command;
 use holdfast_raft::node::Consistency;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::Value;
-use serde_json::value::{RawValue, to_raw_value};
+use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
 use super::body::JsonBody;
@@ -20,10 +20,6 @@ use crate::wire::fields::{Members, known_members, unknown_members};
 
 /// A JSON object whose members keep their text, so that no amount becomes a float.
 pub type RawObject = BTreeMap<String, Box<RawValue>>;
-
-pub fn raw(value: &impl Serialize) -> Box<RawValue> {
-    to_raw_value(value).expect("our values have a JSON form")
-}
 
 /// Returns the command for an edit. A cluster below version 9 gets the whole entity, merged at this node.
 pub async fn command(app: &App, caller: &Caller, edit: Edit) -> Result<Command, ApiError> {
@@ -70,16 +66,10 @@ impl JsonBody {
         View::schemas(&mut parts);
         let (view, parts) = (serde_json::json!(View::schema()), serde_json::json!(BTreeMap::from_iter(parts)));
         let known = known_members::<Body>();
-        self.edited(|change| {
-            change.retain(|name, _| known.contains(&name.as_str()) || !has_member(&view, &parts, name))
-        })
-    }
-
-    /// Returns a changed copy. A body that is no object stays as it is, and is rejected when it is parsed.
-    pub fn edited(&self, edit: impl FnOnce(&mut RawObject)) -> JsonBody {
-        let Ok(mut members) = self.parse::<RawObject>() else { return JsonBody::new(self.bytes().to_vec().into()) };
-        edit(&mut members);
-        JsonBody::new(raw(&members).get().to_string().into())
+        // A body that is no object is rejected when it is parsed.
+        let Ok(mut members) = self.parse::<RawObject>() else { return self };
+        members.retain(|name, _| known.contains(&name.as_str()) || !has_member(&view, &parts, name));
+        JsonBody::new(serde_json::to_vec(&members).expect("JSON values have a JSON form").into())
     }
 }
 

@@ -73,7 +73,7 @@ pub struct KeyView<'a> {
     pub scopes: Vec<Cow<'static, str>>,
     #[schema(value_type = Time)]
     pub created_at: Rfc3339,
-    /// The version to which the key is pinned.
+    /// The version to which the key is pinned. With `0.3`, its requests get 400 until it is unpinned.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub api_version: Option<VersionName>,
     /// The token for `Authorization: Bearer`. Only the response that creates the key has it.

@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::app::{App, Ledger, Reading};
-use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
@@ -201,7 +200,7 @@ pub async fn organiser(
 /// allows or forbids their bank transfers.
 #[utoipa::path(
     put, path = "/api/operator/users/{id}/organiser", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IdempotencyParam, VersionParam), request_body = OrganiserBody,
+    params(IdempotencyParam), request_body = OrganiserBody,
     responses((status = 200, description = "The account as an organiser", body = OrganiserView))
 )]
 pub async fn set_organiser(

@@ -15,7 +15,6 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::shows::transcode::{self, UPLOAD_BYTES_MAX};
 use crate::app::{App, Ledger, Reading};
-use crate::extract::api_version::VersionParam;
 use crate::extract::body::{self, JsonBody};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::roles::Operator;
@@ -184,7 +183,7 @@ impl Members for BrandingBody<'_> {}
 /// `PUT /api/operator/branding`: sets the shop's name, colour, languages and legal notice.
 #[utoipa::path(
     put, path = "/api/operator/branding", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IdempotencyParam, VersionParam), request_body = BrandingBody,
+    params(IdempotencyParam), request_body = BrandingBody,
     responses((status = 200, description = "The branding", body = BrandingView))
 )]
 async fn set(

@@ -138,7 +138,7 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
         }
         "/api/users/me/email" => json!({"email": new_email(), "password": PASSWORD}),
         "/api/users/me/emails" => json!({"dailySalesSummary": true}),
-        "/api/users/me/keys/{id}" => json!({"apiVersion": "0.3"}),
+        "/api/users/me/keys/{id}" => json!({"apiVersion": "0.4"}),
         "/api/users/me/password" => json!({"password": PASSWORD, "newPassword": PASSWORD}),
         "/api/users/me/workplace" => json!({"organiserId": own_id}),
         _ => panic!("{route} needs an example"),

@@ -25,7 +25,6 @@ use utoipa::ToSchema;
 
 use self::deliveries::{Deliveries, Delivery};
 use crate::app::App;
-use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::change::{self, change_schema};
 use crate::extract::roles::{Operator, OperatorReader};
@@ -208,7 +207,7 @@ async fn add(
 /// `PUT /api/operator/webhooks/:id`: changes the URL or the event types. `newSecret` rotates the secret.
 #[utoipa::path(
     put, path = "/api/operator/webhooks/{id}", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IfMatchParam, VersionParam), request_body = WebhookChange,
+    params(IfMatchParam), request_body = WebhookChange,
     responses((status = 200, description = "The webhook, with a secret that is new", body = WebhookView))
 )]
 pub async fn change(

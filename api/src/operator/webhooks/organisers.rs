@@ -13,7 +13,6 @@ use http::{HeaderMap, StatusCode};
 use super::deliveries::Deliveries;
 use super::{WebhookBody, WebhookChange, apply, read_edit, row};
 use crate::app::{App, Ledger, Reading};
-use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::Caller;
@@ -101,7 +100,7 @@ async fn create_own(
 /// `newSecret` rotates the secret.
 #[utoipa::path(
     put, path = "/api/organisers/me/webhooks/{id}", tag = "shows", security(("session" = [])),
-    params(IfMatchParam, VersionParam), request_body = WebhookChange,
+    params(IfMatchParam), request_body = WebhookChange,
     responses((status = 200, description = "The webhook, with a secret that is new", body = WebhookView))
 )]
 async fn change_own(

@@ -3,16 +3,13 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Claims, Command};
-use holdfast_ledger::entities::Holding;
 use holdfast_ledger::id::{OrderId, ShowId};
-use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::view::{Reader, respond_to_command};
 use crate::app::App;
-use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::no_body::OptionalBody;
 use crate::extract::session::Caller;
@@ -136,7 +133,7 @@ impl Members for RelistBody<'_> {}
 /// progress follows when the money has arrived. For the organiser and managers. Requires cluster version 7.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/relist", tag = "box office", security(("session" = [])),
-    params(IdempotencyParam, VersionParam), request_body = RelistBody,
+    params(IdempotencyParam), request_body = RelistBody,
     responses(
         (status = 200, description = "The order", body = OrderView),
         (status = 409, description = "The buyer keeps a ticket, or the show is cancelled", body = Problem),
@@ -145,7 +142,6 @@ impl Members for RelistBody<'_> {}
 pub async fn relist_refunded(
     State(app): State<App>,
     caller: Caller,
-    meaning: Meaning,
     path: PathTexts,
     headers: HeaderMap,
     body: JsonBody,
@@ -153,20 +149,7 @@ pub async fn relist_refunded(
     let (show, order) = ids(&path)?;
     let tickets = ticket_ids(body.parse_known::<RelistBody>()?.ticket_ids)?;
     let tickets = tickets.ok_or_else(|| ApiError::bad_field("ticketIds", "required", "Name the refunded seats"))?;
-    let command = Command::RelistRefunded { show, order, tickets: tickets.clone() };
-    let mut done = idempotency::once(&app, &caller, &headers, command).await??;
-    for ticket in tickets.into_iter().filter(|_| meaning.relists_kept_seats(&app)) {
-        let seat = app.read_own(done.index, |state| query::ticket(state, ticket)).await?.value;
-        let is_kept = seat.is_some_and(|seat| {
-            seat.is_kept_back() && [Holding::Free, Holding::Sold { order }].contains(&seat.holding)
-        });
-        if is_kept
-            && let Ok(relisted) =
-                app.propose(caller.actor(), None, Command::RelistTicket { ticket, price: None }).await?
-        {
-            done.index = relisted.index;
-        }
-    }
+    let done = idempotency::once(&app, &caller, &headers, Command::RelistRefunded { show, order, tickets }).await??;
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }
 

@@ -15,7 +15,6 @@ use utoipa::ToSchema;
 use super::buyer_name::read_name;
 use super::view::{Reader, precheck, respond_to_command};
 use crate::app::App;
-use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::overdraft::Overdraft;
 use crate::extract::session::Caller;
@@ -219,16 +218,15 @@ impl IssueBody<'_> {
     }
 }
 
-/// Adds what the headers of its request say to a command.
-fn with_headers(mut command: Command, has_standard_prices: bool, language: Option<Language>) -> Command {
-    if !has_standard_prices && language.is_none() {
+/// Adds the buyer's language to a command.
+fn with_language(mut command: Command, language: Option<Language>) -> Command {
+    if language.is_none() {
         return command;
     }
     if let Command::IssueTickets(issue) = command {
         command = Command::IssueOrHold { order: Box::new((*issue).into()), tagged: IssueFields::default() };
     }
     if let Command::IssueOrHold { tagged, .. } | Command::ConfirmHold { tagged, .. } = &mut command {
-        tagged.standard_prices = has_standard_prices.then_some(());
         tagged.language = language;
     }
     command
@@ -239,7 +237,7 @@ fn with_headers(mut command: Command, has_standard_prices: bool, language: Optio
 /// expired is confirmed if its stock is still free. Send an `Idempotency-Key`, so that a retry is carried out once. For
 /// the show's staff. Requires cluster version 7.
 #[utoipa::path(
-    post, path = "/api/shows/{id}/issue", tag = "box office", security(("session" = [])), params(IdempotencyParam, VersionParam),
+    post, path = "/api/shows/{id}/issue", tag = "box office", security(("session" = [])), params(IdempotencyParam),
     request_body = IssueBody,
     responses(
         (status = 200, description = "The order is confirmed", body = OrderView),
@@ -254,7 +252,6 @@ pub async fn issue_tickets(
     State(app): State<App>,
     caller: Caller,
     (limited, overdraft): (Limited, Overdraft),
-    meaning: Meaning,
     PathText(id): PathText,
     headers: HeaderMap,
     body: JsonBody,
@@ -289,7 +286,7 @@ pub async fn issue_tickets(
         .and_then(|language| language::installed(language.as_str()));
     // The key covers only the body, so that a retry matches after the cluster's version was raised.
     let request = codec::encode(&command);
-    let command = with_headers(command, meaning.has_standard_prices(&app), language);
+    let command = with_language(command, language);
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     let Reply::Order { order, .. } = done.reply else { unreachable!("issuing replies with its order") };
     let response = respond_to_command(&app, status, (Reader::new(show, &caller), order), &done).await?;

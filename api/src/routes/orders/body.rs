@@ -10,8 +10,6 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
-use crate::app::App;
-use crate::extract::api_version::Meaning;
 use crate::routes::price_codes::read_code;
 use crate::versions;
 use crate::wire::error::ApiError;
@@ -118,15 +116,6 @@ pub struct Placing {
     pub command: Command,
     /// Whether a free order is completed at once.
     pub confirms: bool,
-}
-
-impl Placing {
-    /// Gives the order the meaning that it has in its request's version.
-    pub fn with_meaning(self, app: &App, meaning: Meaning) -> Placing {
-        let request = meaning.has_standard_prices(app).then(|| OrderRequest::of(&self.command)).flatten();
-        let command = request.map(|request| OrderRequest { has_standard_prices: true, ..request }.into_command());
-        Placing { command: command.unwrap_or(self.command), confirms: self.confirms }
-    }
 }
 
 /// The members that orders by seat and by quantity share.

@@ -19,7 +19,6 @@ use utoipa::IntoParams;
 use self::body::PlaceBody;
 pub use self::body::{OrderOptions, Placing, seen_price};
 use crate::app::{App, Done, Ledger, Reading};
-use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
@@ -55,7 +54,7 @@ pub fn routes() -> ApiRoutes {
 /// `POST /api/orders`: locks all requested tickets, or none. If the total is 0 and the caller has an account, the order
 /// completes immediately, unless its show has a required question.
 #[utoipa::path(
-    post, path = "/api/orders", tag = "orders", security(("session" = [])), params(IdempotencyParam, VersionParam),
+    post, path = "/api/orders", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     request_body = PlaceBody,
     responses(
         (
@@ -71,12 +70,11 @@ pub async fn place(
     State(app): State<App>,
     caller: Caller,
     limited: Limited,
-    meaning: Meaning,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let placing = body.parse_known::<PlaceBody>()?.placing(app.cluster_version())?;
-    lock(&app, &caller, limited, &headers, placing.with_meaning(&app, meaning)).await
+    lock(&app, &caller, limited, &headers, placing).await
 }
 
 /// Proposes a command that locks tickets, and responds with the new order.

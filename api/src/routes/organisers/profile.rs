@@ -19,7 +19,6 @@ use super::links::{Claims, TokenBody};
 use super::views::{given, logo_of};
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger, Reading};
-use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, change, idempotency, language, precondition};
@@ -162,7 +161,7 @@ pub async fn show_profile(
 /// is not confirmed, this sends its link again, at most every ten minutes. Requires cluster version 7.
 #[utoipa::path(
     put, path = "/api/organisers/me", tag = "organisers", security(("session" = [])), 
-    params(IdempotencyParam, VersionParam),
+    params(IdempotencyParam),
     request_body = ProfileBody, responses((status = 200, description = "The profile", body = ProfileView))
 )]
 pub async fn put_profile(

@@ -12,7 +12,6 @@ use utoipa::ToSchema;
 
 use super::status::{ModeView, RoomReading, RoomView};
 use crate::app::App;
-use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, change, idempotency};
@@ -66,7 +65,7 @@ async fn changed(app: &App, id: ShowId, index: u64) -> Result<RoomReading, ApiEr
 /// operator. The room opens with the sale. Its secret survives later requests.
 #[utoipa::path(
     put, path = "/api/shows/{id}/room", tag = "shows", security(("session" = [])),
-    params(IdempotencyParam, VersionParam),
+    params(IdempotencyParam),
     request_body = RoomBody, responses((status = 200, description = "The room", body = RoomView))
 )]
 pub async fn put(

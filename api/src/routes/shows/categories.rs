@@ -23,7 +23,6 @@ use super::body::tax_rate;
 use super::productions::AllDatesQuery;
 use super::visibility::own_show;
 use crate::app::{App, Done};
-use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::change::{self, RawObject, change_schema};
 use crate::extract::precondition::if_match;
@@ -238,7 +237,7 @@ fn named_prices(raw: Raw<'_>, target: &Target, errors: &mut FieldErrors) -> Vec<
 /// `POST /api/shows/:id/categories`: adds a category. With `capacity` it is standing; otherwise add its seats next.
 #[utoipa::path(
     post, path = "/api/shows/{id}/categories", tag = "shows", security(("session" = [])),
-    params(AllDatesQuery, IdempotencyParam, VersionParam),
+    params(AllDatesQuery, IdempotencyParam),
     request_body = CategoryBody, responses((status = 201, description = "The category", body = CategoryView))
 )]
 pub async fn create(
@@ -246,7 +245,6 @@ pub async fn create(
     caller: Caller,
     PathText(id): PathText,
     QueryOf(query): QueryOf<AllDatesQuery>,
-    meaning: Meaning,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
@@ -257,7 +255,7 @@ pub async fn create(
     let defaults = PricedCategory { tax_rate: show.tax_rate(), ..PricedCategory::plain(new) };
     let edit = sent.edit(&Target { app: &app, show: &show, saved: &defaults, is_new: true })?;
     let priced = edit.applied(defaults).map_err(|refusal| refused(&refusal, 0))?;
-    let command = priced.command(id, None, meaning.dates(query.is_set()), app.cluster_version());
+    let command = priced.command(id, None, query.dates(), app.cluster_version());
     let covered = |body: &[u8]| codec::encode(&(id, None::<CategoryId>, query.is_set(), body)).to_vec();
     let request = idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?;
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
@@ -268,7 +266,7 @@ pub async fn create(
 /// each keeps the members that it omits. Locked and sold tickets keep their price.
 #[utoipa::path(
     put, path = "/api/shows/{id}/categories/{categoryId}", tag = "shows", security(("session" = [])),
-    params(AllDatesQuery, IdempotencyParam, VersionParam), request_body = CategoryChange,
+    params(AllDatesQuery, IdempotencyParam), request_body = CategoryChange,
     responses((status = 200, description = "The changed category", body = CategoryView))
 )]
 pub async fn change(
@@ -276,7 +274,6 @@ pub async fn change(
     caller: Caller,
     PathTexts(id, category): PathTexts,
     QueryOf(query): QueryOf<AllDatesQuery>,
-    meaning: Meaning,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
@@ -295,7 +292,7 @@ pub async fn change(
     if saved.capacity().is_none() && (is_as_read || edit.capacity == Some(Some(saved.stock.live()))) {
         edit.capacity = None;
     }
-    let edit = Edit::Category { show: id, category, version, dates: meaning.dates(query.is_set()), edit };
+    let edit = Edit::Category { show: id, category, version, dates: query.dates(), edit };
     let command = change::command(&app, &caller, edit).await?;
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     respond(&app, StatusCode::OK, &show, &done).await

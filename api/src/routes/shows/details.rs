@@ -21,7 +21,6 @@ use super::productions::{AllDatesQuery, creation, revision};
 use super::view::StockedShow;
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Done, Ledger, RefusedCommand};
-use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
@@ -263,7 +262,7 @@ pub async fn create(
 /// changes on the other dates that had the same value. All of them change, or none.
 #[utoipa::path(
     patch, path = "/api/shows/{id}", tag = "shows", security(("session" = [])),
-    params(AllDatesQuery, IdempotencyParam, VersionParam),
+    params(AllDatesQuery, IdempotencyParam),
     request_body = ShowBody, responses((status = 200, description = "The changed show", body = ShowView))
 )]
 pub async fn revise(
@@ -271,7 +270,6 @@ pub async fn revise(
     caller: Caller,
     PathText(id): PathText,
     QueryOf(query): QueryOf<AllDatesQuery>,
-    meaning: Meaning,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
@@ -282,7 +280,6 @@ pub async fn revise(
     if let Some(questions) = &mut change.1.questions {
         super::questions::name_categories(&app, &show, questions).await?;
     }
-    meaning.adapt(&app, &show, &mut change, query.is_set());
     // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request
     // instead.
     let covered = |body: &[u8]| {

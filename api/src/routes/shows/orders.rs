@@ -13,7 +13,6 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::app::{App, RefusedCommand};
-use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, contested};
@@ -175,7 +174,7 @@ impl PartyBody<'_> {
 /// `POST /api/shows/:id/orders`: locks the best available adjacent seats, or standing tickets. A party is never split.
 /// The result is an ordinary order.
 #[utoipa::path(
-    post, path = "/api/shows/{id}/orders", tag = "shows", security(("session" = [])), params(IdempotencyParam, VersionParam),
+    post, path = "/api/shows/{id}/orders", tag = "shows", security(("session" = [])), params(IdempotencyParam),
     request_body = PartyBody,
     responses(
         (
@@ -189,13 +188,12 @@ pub async fn place(
     State(app): State<App>,
     caller: Caller,
     limited: Limited,
-    meaning: Meaning,
     PathText(id): PathText,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let placing = body.parse_known::<PartyBody>()?.placing(path_id(&id, "id")?, app.cluster_version())?;
-    lock(&app, &caller, limited, &headers, placing.with_meaning(&app, meaning)).await
+    lock(&app, &caller, limited, &headers, placing).await
 }
 
 /// Returns why [`place`] would reject this body for a new guest, if that is for lack of tickets.

@@ -1,6 +1,6 @@
 //! The dates of a production, the commands that create and change them, and the deletion of drafts and categories.
 
-use holdfast_ledger::command::{ChangeFields, Command, DateDetails, MoveTerms, ShowChange};
+use holdfast_ledger::command::{ChangeFields, Command, DateDetails, Dates, MoveTerms, ShowChange};
 use holdfast_ledger::entities::{Show, ShowExtras, ShowFields, ShowStatus};
 use std::collections::BTreeMap;
 
@@ -44,6 +44,10 @@ pub struct AllDatesQuery {
 impl AllDatesQuery {
     pub fn is_set(&self) -> bool {
         self.all_dates == Some(true)
+    }
+
+    pub fn dates(&self) -> Dates {
+        if self.is_set() { Dates::All } else { Dates::One }
     }
 }
 

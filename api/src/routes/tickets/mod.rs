@@ -37,7 +37,6 @@ pub use self::price::{PriceRange, price_or_free};
 use self::versioned::Versioned;
 pub use self::view::Views;
 use crate::app::{App, Done, Ledger};
-use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::precondition::if_match;
@@ -131,7 +130,7 @@ pub async fn create(
 /// ticket, everything but its price can be corrected. A ticket always keeps its `currency` and its `externalId`.
 #[utoipa::path(
     put, path = "/api/tickets/{id}", tag = "tickets", security(("session" = [])),
-    params(IdempotencyParam, IfMatchParam, VersionParam), request_body = TicketChange,
+    params(IdempotencyParam, IfMatchParam), request_body = TicketChange,
     responses(
         (status = 200, description = "The updated ticket", body = TicketView),
         (status = 410, description = "A ticket was taken off sale", body = Problem),
@@ -188,7 +187,7 @@ pub async fn relist(
 /// nobody holds the ticket. `{"price": null}` cancels it.
 #[utoipa::path(
     put, path = "/api/tickets/{id}/next-price", tag = "tickets", security(("session" = [])),
-    params(IdempotencyParam, VersionParam), request_body = NextPrice,
+    params(IdempotencyParam), request_body = NextPrice,
     responses(
         (status = 200, description = "The updated ticket", body = TicketView),
         (status = 410, description = "A ticket was taken off sale", body = Problem),

@@ -1,4 +1,4 @@
-//! The caller's API keys: creating, listing, pinning and revoking them.
+//! The caller's API keys: creating, listing, unpinning and revoking them.
 
 use std::borrow::Cow;
 
@@ -138,10 +138,10 @@ pub async fn create(
 
 /// A change of an API key.
 #[derive(Deserialize, ToSchema)]
-#[schema(as = ApiKeyChange, example = json!({"apiVersion": "0.3"}))]
+#[schema(as = ApiKeyChange, example = json!({"apiVersion": null}))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct KeyChange<'a> {
-    /// The version of those of its requests that have no `Holdfast-Version`.
+    /// `null` unpins the key. `0.3` is rejected.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<VersionName>)]
     api_version: Raw<'a>,
@@ -149,8 +149,7 @@ pub(super) struct KeyChange<'a> {
 
 impl Members for KeyChange<'_> {}
 
-/// `PUT /api/users/me/keys/:id`: pins an API key to a version of the API, so that its program needs no change. Requires
-/// cluster version 9.
+/// `PUT /api/users/me/keys/:id`: unpins an API key. The requests of one that is pinned to version 0.3 of the API get 400.
 #[utoipa::path(
     put, path = "/api/users/me/keys/{id}", tag = "users", security(("session" = [])), request_body = KeyChange,
     responses((status = 200, description = "The key", body = KeyView))
@@ -163,11 +162,10 @@ pub async fn pin(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let body = body.without_read_only::<KeyChange, KeyView>();
-    let mut errors = FieldErrors::default();
-    let read = |raw| api_version::read(&fields::scalar(raw)?);
+    let read = |raw| api_version::served(&fields::scalar(Some(raw)).unwrap_or_default(), "apiVersion");
     let sent = body.parse_known::<KeyChange>()?.api_version;
-    let version = fields::changed(sent, |raw| errors.optional(raw, read, "apiVersion", api_version::UNKNOWN));
-    let (version, key) = (errors.settle(Some(version))?, path_id(&id, "id")?);
+    let version = fields::changed(sent, |raw| raw.map(read).transpose()).transpose()?;
+    let key = path_id(&id, "id")?;
     let find = |state: &Ledger| query::api_key(state, caller.signed_in.user, key);
     let seen = match version {
         Some(version) => {
