@@ -27,7 +27,6 @@ mod routes;
 #[cfg(not(madsim))]
 pub mod server;
 mod services;
-mod versions;
 mod wire;
 
 pub use app::card_form::{CardForm, STRIPE_SCRIPT};

@@ -12,7 +12,6 @@ use tokio::time::sleep;
 
 use super::card_form::CardForm;
 use super::{App, Settings};
-use crate::versions;
 
 pub(super) const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -95,7 +94,7 @@ impl App {
         self.settings.flags.0.iter().filter(differs).map(|(setting, _)| setting.flag()).collect()
     }
 
-    /// Fills the settings that were never set from this node's flags. It waits for the cluster's version to allow that.
+    /// Fills the settings that were never set from this node's flags.
     pub async fn fill_shop(self) {
         let mut changes = self.settings.flags.clone();
         changes.0.retain(|setting, value| setting.accepts(value));
@@ -105,11 +104,9 @@ impl App {
             if changes.0.is_empty() {
                 return;
             }
-            if versions::has_shop_settings(self.cluster_version()) {
-                let command = Command::SetShopSettings { changes: changes.clone(), tagged: Default::default() };
-                // Without a quorum, the next round retries.
-                let _ = self.propose(Actor::System, None, command).await;
-            }
+            let command = Command::SetShopSettings { changes: changes.clone(), tagged: Default::default() };
+            // Without a quorum, the next round retries.
+            let _ = self.propose(Actor::System, None, command).await;
             sleep(REFRESH_INTERVAL).await;
         }
     }

@@ -1,36 +1,18 @@
 //! The one habit of `PUT` and `PATCH`: an omitted member keeps its value, `null` removes it, and what was read can be
-//! sent back. A handler reads the body into an [`Edit`], which the ledger merges with the stored entity.
+//! sent back. A handler reads the body into an `Edit`, which the ledger merges with the stored entity.
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::command::{Command, Edit};
-use holdfast_ledger::compat::edits::whole_command;
-use holdfast_raft::node::Consistency;
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
 use super::body::JsonBody;
-use super::session::Caller;
-use crate::app::App;
-use crate::versions;
-use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{Members, known_members, unknown_members};
 
 /// A JSON object whose members keep their text, so that no amount becomes a float.
 pub type RawObject = BTreeMap<String, Box<RawValue>>;
-
-/// Returns the command for an edit. A cluster below version 9 gets the whole entity, merged at this node.
-pub async fn command(app: &App, caller: &Caller, edit: Edit) -> Result<Command, ApiError> {
-    if !versions::has_edits(app.cluster_version()) {
-        let seen = app.read(Consistency::Linearizable, |state| whole_command(state, caller.principal(), &edit)).await?;
-        if !versions::has_edits(seen.version) {
-            return seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index));
-        }
-    }
-    Ok(edit.into_command())
-}
 
 /// Declares the schema of a change: that of the body which creates the entity, without its required members.
 macro_rules! change_schema {

@@ -3,13 +3,9 @@
 //! For each user, the ledger stores the key with a hash of its command and with the result. So a retry gets the
 //! original response from any node, even after a failover.
 
-use holdfast_ledger::command::{Command, IdempotencyKey, RefundPart, Submitted};
-use holdfast_ledger::compat::OrderRequest;
+use holdfast_ledger::command::{Command, IdempotencyKey, Submitted};
 use holdfast_ledger::limits::IDEMPOTENCY_KEY_BYTES_MAX;
-use holdfast_ledger::outcome::Refusal;
-use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
-use holdfast_raft::node::Consistency;
 use http::{HeaderMap, HeaderName};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -17,7 +13,6 @@ use crate::app::{App, Done, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{contested, precondition};
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::headers::ORGANISER_ID;
 
@@ -40,25 +35,7 @@ pub async fn once(
         return Ok(Err(rejected));
     }
     let Submitted { idempotency: key, command, .. } = submitted;
-    // Below cluster version 4, the ledger replays the refusal of a closed line for as long as it stores the key,
-    // although a line is closed only briefly. Both commands are idempotent without the key.
-    let anew = match &command {
-        Command::JoinLine { .. } | Command::RelistTicket { .. } if key.is_some() => Some(command.clone()),
-        _ => None,
-    };
-    // The first attempt may have come before the cluster's version was raised. Its key then has the older command's hash.
-    let before_raise = key.as_ref().zip(superseded(&command)).map(|(key, older)| {
-        (IdempotencyKey { key: key.key.clone(), request_hash: xxh3_128(&codec::encode(&older)) }, command.clone())
-    });
-    match (app.propose(caller.actor(), key, command).await?, anew, before_raise) {
-        (Err(RefusedCommand { refusal: Refusal::LineClosed { .. }, replayed: true, .. }), Some(anew), _) => {
-            app.propose(caller.actor(), None, anew).await
-        }
-        (Err(RefusedCommand { refusal: Refusal::IdempotencyKeyReused, .. }), _, Some((key, command))) => {
-            app.propose(caller.actor(), Some(key), command).await
-        }
-        (result, ..) => Ok(result),
-    }
+    app.propose(caller.actor(), key, command).await
 }
 
 /// Like [`once`], for a command that differs on a retry, because it has a new secret or depends on the state. The key
@@ -81,22 +58,13 @@ pub async fn once_for(
 
 /// Returns what a key covers of a request with a body. `request` adds its other parts to the body, whose fields a retry
 /// may send in another order.
-pub async fn request_with_body(
-    app: &App,
-    caller: &Caller,
-    headers: &HeaderMap,
-    body: &JsonBody,
-    request: impl Fn(&[u8]) -> Vec<u8> + Send,
-) -> Result<Vec<u8>, ApiError> {
-    let as_sent = request(body.bytes());
-    let Some(key) = key(headers, &as_sent)? else { return Ok(as_sent) };
-    let Ok(mut sorted) = serde_json::from_slice::<serde_json::Value>(body.bytes()) else { return Ok(as_sent) };
+pub fn request_with_body(headers: &HeaderMap, body: &JsonBody, request: impl Fn(&[u8]) -> Vec<u8>) -> Vec<u8> {
+    let parse = || serde_json::from_slice::<serde_json::Value>(body.bytes()).ok();
+    let Some(mut sorted) = headers.contains_key(IDEMPOTENCY_KEY).then(parse).flatten() else {
+        return request(body.bytes());
+    };
     sorted.sort_all_objects();
-    let sorted = request(sorted.to_string().as_bytes());
-    // The first attempt may have come before the cluster's version was raised. A node that knows the raise has its key.
-    let user = caller.signed_in.user;
-    let seen = app.read(Consistency::Stale, |state| query::is_same_request(state, user, &key)).await?;
-    Ok(if seen.value || !versions::has_sorted_bodies(seen.version) { as_sent } else { sorted })
+    request(sorted.to_string().as_bytes())
 }
 
 /// Like [`once`], for a request without `If-Match`. `first` goes before `command` in its log entry, whatever its result.
@@ -112,27 +80,6 @@ pub async fn once_after(
         commands.map(|(idempotency, command)| Submitted { actor: caller.actor(), idempotency, command }).into(),
     )
     .await
-}
-
-/// Returns the command that the same request becomes in a cluster below version 6, for an order below version 10,
-/// and for a discount that is sent back whole below version 11.
-fn superseded(command: &Command) -> Option<Command> {
-    match command {
-        Command::RefundLines { order, part: RefundPart::All } => Some(Command::RequestRefund { order: *order }),
-        Command::AskTicketRefund { order, tickets: None, reason } => {
-            Some(Command::AskRefund { order: *order, reason: reason.clone() })
-        }
-        Command::PlaceAtStandardPrices { .. } => {
-            Some(OrderRequest { has_standard_prices: false, ..OrderRequest::of(command)? }.into_command())
-        }
-        Command::ChangeDiscount { discount, change, tagged } if tagged.name.is_some() => {
-            Some(Command::ChangeDiscount { discount: *discount, change: *change, tagged: Default::default() })
-        }
-        Command::PlaceCodedSeats { seats, .. } if seats.iter().all(|seat| seat.price_name.is_none()) => {
-            Some(Command::PlaceOrder { tickets: seats.iter().map(|seat| seat.wanted.clone()).collect() })
-        }
-        _ => None,
-    }
 }
 
 /// Returns the key of a request, if it has one. A retry must have the same `request`. 400 if the key is malformed.

@@ -208,7 +208,7 @@ pub struct BookingView {
     /// The provider's id of the order's charge.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider_id: Option<String>,
-    /// The provider's id of the refund or dispute. Below cluster version 8, only a refund from its dashboard has one.
+    /// The provider's id of the refund or dispute. Before cluster version 8, only a refund from its dashboard got one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider_refund_id: Option<String>,
     #[schema(value_type = CurrencyCode)]

@@ -83,8 +83,7 @@ pub struct HeldView<'a> {
     /// The signed ticket: a compact JWS. Absent while the ticket is listed, like the next three.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
-    /// Its short form, for QR codes that a client makes itself. The check at the door accepts both. Requires cluster
-    /// version 2.
+    /// Its short form, for QR codes that a client makes itself. The check at the door accepts both.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
     /// The URL of the QR code, an SVG image. It encodes the URL at which anybody can verify the ticket, including its

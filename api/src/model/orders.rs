@@ -192,8 +192,7 @@ pub struct OrderView<'a> {
     /// The language of its emails. Absent: the shop's default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
-    /// The refunds of tickets and amounts, oldest first. Below cluster version 7, refunds made directly at the payment
-    /// provider appear only in `refunded`.
+    /// The refunds of tickets and amounts, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub refunds: Vec<RefundView>,
     /// The buyer's refund request, if there is one.

@@ -110,7 +110,7 @@ pub struct OpenPaymentView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub failed_amount: Option<Price>,
-    /// What the buyer has got beyond the price, until an operator settles it. Requires cluster version 8, like the next two.
+    /// What the buyer has got beyond the price, until an operator settles it.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub overpaid_amount: Option<Price>,
@@ -123,12 +123,12 @@ pub struct OpenPaymentView<'a> {
     #[schema(value_type = Option<Amount>)]
     pub held_amount: Option<Price>,
     /// The sum of the refunds that the provider has paid a second time, until an operator settles it like an
-    /// overpayment. Requires cluster version 10.
+    /// overpayment.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub repeated_amount: Option<Price>,
     /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
-    /// Present from the first refund or dispute on. Requires cluster version 8.
+    /// Present from the first refund or dispute on.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     pub journal: Option<Journal>,

@@ -104,7 +104,7 @@ pub struct PayoutPolicyView {
     #[schema(value_type = Vec<EntityId>)]
     pub own_sellers: BTreeSet<UserId>,
     pub paused: bool,
-    /// Whether a seller's refund waits while their balance does not cover it. Present from cluster version 9 on.
+    /// Whether a seller's refund waits while their balance does not cover it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refunds_need_cover: Option<bool>,
     /// Present after a restore, until the pause has ended: the time of the restored entry.
@@ -224,7 +224,7 @@ pub struct BalanceTotalsView {
     pub debts: SignedAmount,
     #[schema(value_type = f64)]
     pub paid_out: SignedAmount,
-    /// The operator's fees, less those that were returned with refunds. Present from cluster version 9 on.
+    /// The operator's fees, less those that were returned with refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<f64>)]
     pub fees: Option<SignedAmount>,

@@ -44,7 +44,6 @@ pub struct RefundView {
     pub failure: Option<String>,
     /// `dispute` while the provider rejects it because of one, and `balance` while the shop's balance there is too low.
     /// `cover` while its seller's balance is too low, and no operator has approved it.
-    /// Requires cluster version 8, like the next two.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub waits_for: Option<RefundHold>,

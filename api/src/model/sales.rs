@@ -37,11 +37,11 @@ pub struct SaleView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub refunded: Option<Price>,
-    /// This ticket's share of the refunded amount. Absent if there is none, and below cluster version 6.
+    /// This ticket's share of the refunded amount. Absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub ticket_refunded: Option<Price>,
-    /// The price less refunds. Absent below cluster version 6.
+    /// The price less refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub earned: Option<Price>,

@@ -246,8 +246,7 @@ pub struct CategoryView<'a> {
     #[schema(value_type = Option<Amount>)]
     pub discounted_price: Option<Price>,
     pub prices: Vec<NamedPriceView<'a>>,
-    /// The price of the next ticket. Absent if the category sells only by code. Below cluster version 9, an order must
-    /// name it.
+    /// The price of the next ticket. Absent if the category sells only by code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub current_price: Option<CurrentPriceView<'a>>,
     /// The prices that follow in turn when the current one has no tickets left, also within one order.

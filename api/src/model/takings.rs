@@ -38,7 +38,7 @@ pub struct TakingsView {
     pub earned: Option<Price>,
     pub earned_minor: i64,
     /// The number of sales that a resale below their price has replaced, so they are not in `salesRefunded`. Absent if
-    /// 0 and below cluster version 7, like the next member.
+    /// 0, like the next member.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[schema(value_type = Option<i64>)]
     pub sales_replaced: i64,

@@ -122,7 +122,7 @@ const API_CODES: &[(&str, &str)] = &[
     ("request_too_large", "The request does not fit into a log entry"),
     ("required", "The value of `field` is empty"),
     ("sale_ends_after_start", "The event is brought forward past the unchanged end of its sale"),
-    ("sales_not_recorded", "The cluster's version is too low, or it is still recording its earlier sales"),
+    ("sales_not_recorded", "The shop is still recording its earlier sales"),
     ("scope_missing", "The API key lacks a scope"),
     ("seat_twice", "The plan or the list of sales has a seat twice"),
     ("segment_too_long", "The plan has more than 128 seats side by side"),

@@ -88,7 +88,7 @@ struct ChangeBody {
 impl Members for ChangeBody {}
 
 /// `PUT /api/operator/deployment`: switches back to a less real provider, or stops relaying to a broker. First stop the
-/// processes that have the old settings, or they record them again. Requires cluster version 6.
+/// processes that have the old settings, or they record them again.
 #[utoipa::path(
     put, path = "/api/operator/deployment", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = ChangeBody,

@@ -75,7 +75,7 @@ pub async fn go_live(State(app): State<App>, _: OperatorReader, Fresh(freshness)
 }
 
 /// `POST /api/operator/test-email`: sends an email to the caller's address. Its result appears in
-/// `GET /api/operator/go-live`. Requires cluster version 7.
+/// `GET /api/operator/go-live`.
 #[utoipa::path(
     post, path = "/api/operator/test-email", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), responses((status = 202, description = "The email is requested", body = GoLiveView))

@@ -71,7 +71,7 @@ pub async fn keep(
 }
 
 /// `POST /api/operator/lost-charges/:key/paid`: records that what is left of the charge was paid back in another way,
-/// such as by a bank transfer. It moves no money. Requires cluster version 7.
+/// such as by a bank transfer. It moves no money.
 #[utoipa::path(
     post, path = "/api/operator/lost-charges/{key}/paid", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam),

@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_events::wire::convert;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::email;
-use holdfast_ledger::command::{Command, RefundPart};
+use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Order;
 use holdfast_ledger::id::{Id, OrderId, UserId};
 use holdfast_ledger::query::{self, Cursor, Page};
@@ -27,7 +27,6 @@ use crate::routes::orders::{respond, respond_page};
 use crate::routes::refund_part::RefundBody;
 use crate::routes::refund_requests::ReasonBody;
 use crate::routes::users::account_at;
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::marked;
@@ -180,7 +179,6 @@ async fn list(
 }
 
 /// `GET /api/operator/refund-requests`: returns the orders with an undecided refund request, oldest request first.
-/// Empty below cluster version 3.
 #[utoipa::path(
     get, path = "/api/operator/refund-requests", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery),
@@ -238,8 +236,7 @@ pub async fn release(
 }
 
 /// `POST /api/operator/orders/:orderId/refund`: refunds all or part of an order. The body has `ticketIds` or `amount`;
-/// without a body, all that is left is refunded. Failed refunds of these tickets are retried. Partial refunds require
-/// cluster version 6.
+/// without a body, all that is left is refunded. Failed refunds of these tickets are retried.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refund", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = Option<RefundBody>,
@@ -256,15 +253,12 @@ pub async fn refund(
     OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
     let order = path_id(&id, "orderId")?;
-    let command = match body.parse_known::<RefundBody>()?.part()? {
-        RefundPart::All if !versions::has_line_refunds(app.node.status().version) => Command::RequestRefund { order },
-        part => Command::RefundLines { order, part },
-    };
+    let command = Command::RefundLines { order, part: body.parse_known::<RefundBody>()?.part()? };
     act(&app, operator, &headers, order, command, StatusCode::ACCEPTED).await
 }
 
 /// `POST /api/operator/orders/:orderId/refunds/:refundId/retry`: retries a failed refund. A refund in any other state
-/// is unchanged. Requires cluster version 6.
+/// is unchanged.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refunds/{refundId}/retry", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam),

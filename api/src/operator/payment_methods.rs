@@ -69,7 +69,7 @@ fn read_methods(raw: Raw<'_>) -> Result<Vec<PaymentMethod>, String> {
 }
 
 /// `PUT /api/operator/payment-methods`: changes the ways in which buyers can pay. A method that takes the money at once
-/// can charge a buyer whose tickets are gone, who is then refunded in full. Requires cluster version 9.
+/// can charge a buyer whose tickets are gone, who is then refunded in full.
 #[utoipa::path(
     put, path = "/api/operator/payment-methods", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = ChangeBody,

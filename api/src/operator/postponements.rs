@@ -1,4 +1,4 @@
-//! The postponement of a show without an organiser. Requires cluster version 9.
+//! The postponement of a show without an organiser.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -1,4 +1,4 @@
-//! What buyers are still owed, and the shows whose cancellation a restore has undone. Requires cluster version 7.
+//! What buyers are still owed, and the shows whose cancellation a restore has undone.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -20,7 +20,6 @@ use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
 /// `GET /api/operator/refunds-owed`: returns the refunds that are in progress or have failed, by order, oldest first.
-/// Empty below cluster version 7.
 #[utoipa::path(
     get, path = "/api/operator/refunds-owed", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery), responses((status = 200, description = "A page of refunds", body = Vec<OwedRefund>))
@@ -35,7 +34,7 @@ pub async fn refunds_owed(State(app): State<App>, _: OperatorReader, listing: Pa
 }
 
 /// `POST /api/operator/orders/:orderId/refunds/:refundId/paid`: records that a failed refund was paid in another way,
-/// such as by a bank transfer. It moves no money. Requires cluster version 7.
+/// such as by a bank transfer. It moves no money.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refunds/{refundId}/paid", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam),
@@ -56,7 +55,7 @@ pub async fn record_manual_refund(
 }
 
 /// `POST /api/operator/orders/:orderId/refunds/:refundId/withdraw`: ends a refund that is owed or has failed, without
-/// money. The buyer can read the reason. Requires cluster version 8.
+/// money. The buyer can read the reason.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refunds/{refundId}/withdraw", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam), request_body = ReasonBody,
@@ -79,7 +78,7 @@ pub async fn withdraw_refund(
 }
 
 /// `POST /api/operator/orders/:orderId/settle-overpayment`: takes an overpaid order off the list of payments that need
-/// an operator. It moves no money. Requires cluster version 8.
+/// an operator. It moves no money.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/settle-overpayment", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam),
@@ -97,7 +96,6 @@ pub async fn settle_overpayment(
 }
 
 /// `GET /api/operator/refunds-held`: returns the sums of the refunds that wait for the shop's balance at the provider.
-/// Empty below cluster version 8.
 #[utoipa::path(
     get, path = "/api/operator/refunds-held", tag = "operators", security(("session" = ["operator-read"])),
     params(ReadQuery), responses((status = 200, description = "A sum for each currency", body = Vec<HeldRefunds>))
@@ -131,7 +129,7 @@ pub async fn suspended_shows(State(app): State<App>, _: OperatorReader, listing:
     }))
 }
 
-/// `POST /api/operator/suspended-shows/:showId/resume`: lets a suspended show sell again. Requires cluster version 7.
+/// `POST /api/operator/suspended-shows/:showId/resume`: lets a suspended show sell again.
 #[utoipa::path(
     post, path = "/api/operator/suspended-shows/{id}/resume", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam),

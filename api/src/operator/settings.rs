@@ -119,7 +119,7 @@ fn read(setting: ShopSetting, raw: &RawValue) -> Result<String, String> {
 }
 
 /// `PUT /api/operator/settings`: changes those settings. Every node follows within about a second, unless it has a flag
-/// for one. Requires cluster version 9.
+/// for one.
 #[utoipa::path(
     put, path = "/api/operator/settings", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = ChangeBody,

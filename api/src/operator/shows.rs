@@ -16,7 +16,7 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::extract::{PageQuery, PathText, change, idempotency};
+use crate::extract::{PageQuery, PathText, idempotency};
 use crate::model::organisers::SellersName;
 use crate::model::tickets::TicketView;
 use crate::routes::tickets::Views;
@@ -74,7 +74,6 @@ struct PolicyBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = u32)]
     shows_per_organiser_max: Raw<'a>,
-    /// `approved` requires cluster version 7.
     sellers: Option<SellersName>,
 }
 
@@ -123,7 +122,7 @@ pub async fn set_policy(
         shows_per_organiser_max: max.and_then(|_| errors.number(max, "showsPerOrganiserMax", 0..=u32::MAX)),
         sellers: sent.sellers.map(Into::into),
     };
-    let command = change::command(&app, &caller, errors.settle(Some(edit))?).await?;
+    let command = errors.settle(Some(edit))?.into_command();
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(policy_response(app.read_own(done.index, policy_of).await?), done.replayed))
 }
@@ -153,8 +152,7 @@ struct OrganiserBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = bool)]
     approved: Raw<'a>,
-    /// Whether they may take bank transfers. That money bypasses the shop's fee and its delay of payouts. Requires cluster
-    /// version 11.
+    /// Whether they may take bank transfers. That money bypasses the shop's fee and its delay of payouts.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     bank_transfers: Raw<'a>,
@@ -216,7 +214,7 @@ pub async fn set_organiser(
     let shows_max = changed(sent.shows_max, |raw| raw.and_then(|_| errors.number(raw, "showsMax", 0..=u32::MAX)));
     let bank_transfers = switch(sent.bank_transfers, "bankTransfers", &mut errors);
     let edit = errors.settle(Some(Edit::Organiser { user, approved, shows_max, bank_transfers }))?;
-    let command = change::command(&app, &caller, edit).await?;
+    let command = edit.into_command();
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(organiser_response(app.read_own(done.index, |state| organiser_of(state, user)).await?)?, done.replayed))
 }

@@ -238,7 +238,7 @@ pub async fn correct_email(
     changed(&app, user, &done.map_err(email_refused)?).await
 }
 
-/// `POST /api/operator/users/:id/resend-tickets`: emails a user their upcoming tickets again. Requires cluster version 7.
+/// `POST /api/operator/users/:id/resend-tickets`: emails a user their upcoming tickets again.
 #[utoipa::path(
     post, path = "/api/operator/users/{id}/resend-tickets", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam),

@@ -1,5 +1,5 @@
 //! Admissions at the door. A ticket is valid once: a second admission is rejected with the time and the gate of the
-//! first. Requires cluster version 3.
+//! first.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -135,7 +135,7 @@ pub fn gate(admission: &Admission) -> Option<&str> {
 }
 
 /// `POST /api/tickets/:id/admit` `{orderId, issue, gate}`: records the admission of a sold ticket's holder. For the
-/// ticket's seller and operators. Verify the signed ticket first. Requires cluster version 3.
+/// ticket's seller and operators. Verify the signed ticket first.
 #[utoipa::path(
     post, path = "/api/tickets/{id}/admit", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     request_body = AdmitBody,
@@ -155,7 +155,7 @@ async fn admit(
     let (order, issue, gate_name, any_day) = body.parse_known::<AdmitBody>()?.read()?;
     check(&app, &caller, Code { ticket, order, issue }, any_day).await?;
     let command = match issue {
-        // Clusters below version 6 know only this command, and have no other issue.
+        // Stored idempotency keys have the hash of this command.
         0 => Command::AdmitTicket { ticket, order, gate: gate_name },
         _ => {
             let scanner = Scanner::Account { show: None, gate: gate_name };
@@ -176,7 +176,7 @@ async fn admit(
 }
 
 /// `DELETE /api/tickets/:id/admit`: undoes an admission, so that the ticket is valid again. For the ticket's seller and
-/// operators. The audit log records it. Requires cluster version 6.
+/// operators. The audit log records it.
 #[utoipa::path(
     delete, path = "/api/tickets/{id}/admit", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     responses(

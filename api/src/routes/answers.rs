@@ -164,7 +164,7 @@ async fn list_answers(
 }
 
 /// `PUT /api/orders/:id/answers`: sets the answers that are sent, and keeps the others. A buyer or holder can do so until
-/// the show's transfers end, and can always take back an optional tick. Staff can at any time. Requires cluster version 9.
+/// the show's transfers end, and can always take back an optional tick. Staff can at any time.
 #[utoipa::path(
     put, path = "/api/orders/{id}/answers", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     request_body = Vec<AnswerBody>,

@@ -1,4 +1,4 @@
-//! A seller's sales and refunds in a period, with their tax, and their totals. Requires cluster version 7.
+//! A seller's sales and refunds in a period, with their tax, and their totals.
 
 use std::collections::BTreeMap;
 
@@ -65,8 +65,7 @@ fn seller_of(state: &Ledger, principal: Principal) -> Result<Result<UserId, ApiE
         return Ok(Err(refused(&refusal, state.meta().now_ms)));
     }
     if !query::bookings_are_complete(state) {
-        let message = "Bookings exist once the cluster is at version 7 and has recorded its earlier sales";
-        return Ok(Err(ApiError::conflict("sales_not_recorded", message)));
+        return Ok(Err(super::takings::not_recorded()));
     }
     Ok(Ok(seller))
 }

@@ -1,4 +1,4 @@
-//! The shop's name, colour and logo. Everybody reads them, and operators set them. Requires cluster version 6.
+//! The shop's name, colour and logo. Everybody reads them, and operators set them.
 
 use axum::body::Body;
 use axum::extract::State;
@@ -18,7 +18,7 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::body::{self, JsonBody};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::roles::Operator;
-use crate::extract::{Fresh, QueryOf, ReadQuery, change, idempotency, language};
+use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency, language};
 use crate::model::organisers::{LogoView, SellersName};
 use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
@@ -168,11 +168,11 @@ struct BrandingBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     colour: Raw<'a>,
-    /// Language tags, such as `["de", "en"]`. The first is the default. Requires cluster version 8.
+    /// Language tags, such as `["de", "en"]`. The first is the default.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<String>>)]
     languages: Raw<'a>,
-    /// A page that begins with `https://`. Requires cluster version 9.
+    /// A page that begins with `https://`.
     #[serde(borrow, default, rename = "legalNoticeUrl", deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     legal_notice_url: Raw<'a>,
@@ -207,7 +207,7 @@ async fn set(
         errors.optional(raw, read_url, "legalNoticeUrl", "Must be a page that begins with https://")
     });
     let edit = errors.settle(Some(BrandingEdit { name, colour, languages, legal_notice_url }))?;
-    let command = change::command(&app, &operator.0, Edit::Branding(edit)).await?;
+    let command = Edit::Branding(edit).into_command();
     propose(&app, operator, &headers, command).await
 }
 

@@ -1,7 +1,7 @@
 //! The address of an order, and whether its email will come.
 //!
 //! Only the notifications service knows when an address has had
-//! its emails of the day, so it records that in the ledger. Requires cluster version 7.
+//! its emails of the day, so it records that in the ledger.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -86,7 +86,7 @@ impl Members for OrderEmailChange<'_> {
 }
 
 /// `PUT /api/orders/:id/email`: corrects the address of one of a guest's orders. Its tickets are sent there with new
-/// codes, and the old address is told. The guest's other orders stay as they are. Requires cluster version 8.
+/// codes, and the old address is told. The guest's other orders stay as they are.
 #[utoipa::path(
     put, path = "/api/orders/{id}/email", tag = "orders", security(("session" = [])), params(IfMatchParam),
     request_body = OrderEmailChange, responses((status = 200, description = "The address", body = OrderEmail))
@@ -108,8 +108,7 @@ async fn correct(
     respond(&app, &caller, order, Consistency::AtLeast(done.index)).await
 }
 
-/// `POST /api/services/orders/:id/withhold-email`: records that the confirmation of an order is not sent. Requires
-/// cluster version 7.
+/// `POST /api/services/orders/:id/withhold-email`: records that the confirmation of an order is not sent.
 #[utoipa::path(
     post, path = "/api/services/orders/{id}/withhold-email", tag = "services", security(("service" = [])),
     responses((status = 200, description = "Recorded"))

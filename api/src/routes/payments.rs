@@ -66,11 +66,11 @@ struct PayBody<'a> {
     #[schema(value_type = EntityId)]
     order_id: Raw<'a>,
     /// The page to which the buyer returns after a 3-D Secure challenge. Its origin must be one of the shop's
-    /// `corsOrigins`, or the shop's own. Default: the order's page in the shop. Requires cluster version 9.
+    /// `corsOrigins`, or the shop's own. Default: the order's page in the shop.
     #[serde(borrow, rename = "returnUrl")]
     #[schema(value_type = Option<String>, format = "uri", max_length = 2_000)]
     return_url: Raw<'a>,
-    /// Answers to the show's questions, which are set first. Requires cluster version 9.
+    /// Answers to the show's questions, which are set first.
     #[schema(value_type = Option<Vec<AnswerBody>>)]
     answers: Raw<'a>,
 }
@@ -489,7 +489,7 @@ pub async fn show(
 
 /// `DELETE /api/payments/:id`: gives up one of the caller's payments, to pay in another way. Once the provider has
 /// cancelled it, it is `voided`, and its order is `created` again with the same `expiresAt` and `attemptsLeft`. If the
-/// buyer's money comes first, it completes the order. Requires cluster version 9.
+/// buyer's money comes first, it completes the order.
 #[utoipa::path(
     delete, path = "/api/payments/{id}", tag = "payments", security(("session" = [])), params(IdempotencyParam),
     responses(

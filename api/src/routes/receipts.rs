@@ -1,4 +1,4 @@
-//! The receipts and credit notes of an order. Requires cluster version 7; an earlier order has none.
+//! The receipts and credit notes of an order. An order from before cluster version 7 has none.
 
 use std::borrow::Cow;
 
@@ -213,7 +213,7 @@ async fn receipts(
 
 /// `POST /api/orders/:id/receipts/correction`: adds the order's present customer to its receipts and credit notes, as
 /// their seller's staff. The customer consists of the answers to the questions with `onReceipt`, or else is the name of an
-/// order on invoice. It replaces an earlier `correction`, and the rest of each document stays. Requires cluster version 11.
+/// order on invoice. It replaces an earlier `correction`, and the rest of each document stays.
 #[utoipa::path(
     post, path = "/api/orders/{id}/receipts/correction", tag = "orders", security(("session" = [])),
     params(IdempotencyParam),

@@ -1,4 +1,4 @@
-//! Sellers' decisions on refund requests, each for their own tickets. Requires cluster version 6.
+//! Sellers' decisions on refund requests, each for their own tickets.
 
 use std::borrow::Cow;
 

@@ -1,7 +1,7 @@
-//! Buyers' refund requests. Requires cluster version 3.
+//! Buyers' refund requests.
 //!
-//! An operator grants a request by refunding the order, or refuses it with a reason that the buyer sees. Since cluster
-//! version 6 a request lists tickets, and [their sellers](super::refund_decisions) can decide too.
+//! An operator grants a request by refunding the order, or refuses it with a reason that the buyer sees. A
+//! request lists tickets, and [their sellers](super::refund_decisions) can decide too.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -21,7 +21,6 @@ use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::model::orders::OrderView;
 use crate::routes::orders::respond;
-use crate::versions;
 use crate::wire::cards;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
@@ -84,7 +83,7 @@ struct RequestBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     reason: Raw<'a>,
-    /// Default: all tickets that can be refunded. Requires cluster version 6.
+    /// Default: all tickets that can be refunded.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<EntityId>>)]
     ticket_ids: Raw<'a>,
@@ -109,7 +108,6 @@ pub fn ticket_ids(raw: Raw<'_>) -> Result<Option<Vec<TicketId>>, ApiError> {
 /// `POST /api/orders/:orderId/refund-request` `{reason, ticketIds}`: requests a refund of tickets in one of the
 /// caller's complete orders. The seller or an operator decides, and the order shows the decision. After a change of
 /// show, date or seat, the request is granted immediately, unless the seller has sent the ticket.
-/// Requires cluster version 3.
 #[utoipa::path(
     post, path = "/api/orders/{id}/refund-request", tag = "orders", security(("session" = [])),
     params(IdempotencyParam), request_body = RequestBody,
@@ -128,10 +126,7 @@ async fn ask(
     let order = path_id(&id, "orderId")?;
     let body = body.parse_known::<RequestBody>()?;
     let reason = ReasonBody { reason: body.reason }.read()?;
-    let command = match ticket_ids(body.ticket_ids)? {
-        None if !versions::has_line_refunds(app.node.status().version) => Command::AskRefund { order, reason },
-        tickets => Command::AskTicketRefund { order, tickets, reason },
-    };
+    let command = Command::AskTicketRefund { order, tickets: ticket_ids(body.ticket_ids)?, reason };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     // The refund request is read from this node's state, so this node must have applied it.
     let seen = app.read_own(done.index, |state| query::order(state, order)).await?;

@@ -1,4 +1,4 @@
-//! The refunds of an order, as its buyer and operators see them. Requires cluster version 6.
+//! The refunds of an order, as its buyer and operators see them.
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::RefundReason;

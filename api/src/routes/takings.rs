@@ -1,7 +1,6 @@
 //! The totals of sales and refunds: of a seller, of a show, over time, and of the whole shop.
 //!
-//! They are counters in the ledger, so they are exact at any size. They exist once a cluster has reached version 6 and
-//! recorded its old sales.
+//! They are counters in the ledger, so they are exact at any size.
 
 use std::collections::BTreeMap;
 
@@ -111,8 +110,12 @@ fn recorded<T>(state: &Ledger, read: impl FnOnce() -> Result<T, StoreError>) -> 
 
 /// Returns the result of [`recorded`], or 409.
 fn required<T>(seen: &Reading<Option<T>>) -> Result<&T, ApiError> {
-    let message = "Totals exist once the cluster is at version 6 and has recorded its earlier sales";
-    seen.value.as_ref().ok_or_else(|| ApiError::conflict("sales_not_recorded", message).log_index(seen.index))
+    seen.value.as_ref().ok_or_else(|| not_recorded().log_index(seen.index))
+}
+
+/// Returns the error of a node that is still migrating the sales of an old shop.
+pub fn not_recorded() -> ApiError {
+    ApiError::conflict("sales_not_recorded", "The shop is still recording its earlier sales")
 }
 
 /// `GET /api/sales/totals`: returns the totals of all the caller's sales, one for each currency.

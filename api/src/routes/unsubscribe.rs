@@ -18,7 +18,6 @@ use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PathTexts, precondition, session};
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{Members, path_id};
 use crate::wire::headers::{json, no_content};
@@ -45,7 +44,7 @@ struct UnsubscribeLink {
 }
 
 /// `GET /api/services/users/:id/watches/:ticket`: returns the link that ends a user's watch of a ticket. Returns 404
-/// without such a watch, and below cluster version 7.
+/// without such a watch.
 #[utoipa::path(
     get, path = "/api/services/users/{id}/watches/{ticket}", tag = "services", security(("service" = [])),
     responses((status = 200, description = "The link", body = UnsubscribeLink))
@@ -58,7 +57,7 @@ async fn link(
     caller.require(Service::Notifications)?;
     let (sub, ticket) = (path_id(&id, "id")?, path_id(&ticket, "ticket")?);
     let seen = app.read(Consistency::Linearizable, |state| query::is_watching(state, sub, ticket)).await?;
-    if !seen.value || !versions::has_unsubscribe_links(seen.version) {
+    if !seen.value {
         return Err(ApiError::not_found("ticket_not_found").log_index(seen.index));
     }
     let token = app.tokens.sign(Purpose::Unsubscribe, Watch { sub, ticket }, app.now_s(), None);
@@ -75,7 +74,7 @@ struct Unsubscription {
 impl Members for Unsubscription {}
 
 /// `POST /api/watches/unsubscribe`: ends the watch that the link of an email about a price names. It needs no session,
-/// and a repeated request changes nothing. Requires cluster version 7.
+/// and a repeated request changes nothing.
 #[utoipa::path(
     post, path = "/api/watches/unsubscribe", tag = "tickets", params(IfMatchParam), request_body = Unsubscription,
     responses((status = 204, description = "Not watched"))

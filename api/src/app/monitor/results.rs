@@ -17,7 +17,6 @@ use holdfast_raft::node::ProblemKind;
 
 use crate::app::observations::RESTART_MAX;
 use crate::app::{App, Ledger};
-use crate::versions;
 
 /// Work may wait this long. The known causes are found sooner, and are then listed in place of the result.
 const WAIT_MAX: Duration = Duration::from_secs(60);
@@ -96,8 +95,7 @@ fn waiting_payment(state: &Ledger, followed: Option<PaymentId>) -> Result<Option
 /// Returns events that wait for the notifications service, and after which no email is known to have got through: the
 /// `followed` ones, as long as that holds for them.
 fn waiting_emails(state: &Ledger, followed: Option<Emails>) -> Result<Option<Emails>, StoreError> {
-    let is_expected = versions::has_consumer_progress(state.meta().version)
-        && state.deployment()?.relays_events
+    let is_expected = state.deployment()?.relays_events
         && query::service_keys(state)?.iter().any(|(_, key)| key.service == Service::Notifications);
     if !is_expected {
         return Ok(None);

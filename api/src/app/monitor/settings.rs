@@ -9,7 +9,6 @@ use holdfast_raft::node::ProblemKind;
 use crate::app::shop::REFRESH_INTERVAL;
 use crate::app::stage::Stage;
 use crate::app::{App, Ledger};
-use crate::versions;
 
 /// Time for which a difference may last, because an operator changes the flag and the setting one after the other.
 const CHANGE_MAX: Duration = Duration::from_secs(10);
@@ -73,10 +72,8 @@ fn wrong_checkout(app: &App) -> Option<String> {
         Some(_) => return None,
     };
     let remedy = match app.settings.flags.get(ShopSetting::PublishableKey) {
-        None if versions::has_shop_settings(app.cluster_version()) => {
-            "Enter the live publishable key at /operator/settings."
-        }
-        _ => "Give it the live key in --stripe-publishable-key.",
+        None => "Enter the live publishable key at /operator/settings.",
+        Some(_) => "Give it the live key in --stripe-publishable-key.",
     };
     let node = app.node.status().node_id;
     Some(format!(

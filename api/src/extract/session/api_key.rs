@@ -11,13 +11,11 @@ use holdfast_ledger::entities::{ApiKey, KeyHolder, Scopes};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::Version;
 use holdfast_raft::node::Consistency;
 
 use crate::app::route_rules::Need;
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, Ledger};
-use crate::versions;
 use crate::wire::error::ApiError;
 
 /// The prefix of every token. It distinguishes keys from sessions, and lets secret scanners recognise leaked ones.
@@ -60,10 +58,9 @@ impl Need {
     }
 }
 
-/// Returns a new token for a key of this user in a cluster at `version`, and the hash that the ledger stores.
-pub fn new_token(user: UserId, version: Version) -> (String, [u8; 32]) {
-    let secret_bytes = if versions::has_shows(version) { SECRET_BYTES } else { LEGACY_SECRET_BYTES };
-    let token = format!("{PREFIX}{user}{}", base64url_encode(&rand::random::<[u8; SECRET_BYTES]>()[..secret_bytes]));
+/// Returns a new token for a key of this user, and the hash that the ledger stores.
+pub fn new_token(user: UserId) -> (String, [u8; 32]) {
+    let token = format!("{PREFIX}{user}{}", base64url_encode(&rand::random::<[u8; SECRET_BYTES]>()));
     let hash = hash_of(&token);
     (token, hash)
 }
@@ -121,8 +118,6 @@ pub(super) async fn look_up(
 
 #[cfg(test)]
 mod tests {
-    use holdfast_ledger::version::Feature;
-
     use holdfast_ledger::id::Id;
 
     use super::*;
@@ -130,8 +125,8 @@ mod tests {
     #[test]
     fn a_token_names_its_user() {
         let user = UserId(Id::mint(0, 1, 0));
-        let (token, hash) = new_token(user, Feature::Shows.since());
-        assert!(!is_legacy(&token) && is_legacy(&new_token(user, Feature::ApiKeys.since()).0));
+        let (token, hash) = new_token(user);
+        assert!(!is_legacy(&token) && is_legacy(&format!("{PREFIX}{user}{}", base64url_encode(&[0; 32]))));
         assert!(is_token(&token) && hash == hash_of(&token));
         assert_eq!(owner(&token), Some(user));
         for other in ["hfk_", "hfk_é", "x", "hfk_00000000000000010000000"] {

@@ -201,7 +201,7 @@ pub async fn identify(app: &App, parts: &Parts, key: Option<(KeyHolder, ApiKey)>
         look_up_token(app, token).await.map(|found| found.map(|verified| Caller::new(&verified, by_cookie)))
     };
     match found {
-        Ok(Some(caller)) => Caller { language: super::language::of_request(app, &parts.headers), ..caller }
+        Ok(Some(caller)) => Caller { language: super::language::of_request(&parts.headers), ..caller }
             .for_organiser(&parts.headers)
             .map_or_else(Identity::Unknown, Identity::SignedIn),
         Ok(None) => Identity::Anonymous,

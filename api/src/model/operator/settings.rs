@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The settings that all nodes share. They are empty below cluster version 9.
+/// The settings that all nodes share.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = ShopSettings)]
 #[serde(rename_all = "camelCase")]

@@ -26,7 +26,7 @@ use utoipa::ToSchema;
 use self::deliveries::{Deliveries, Delivery};
 use crate::app::App;
 use crate::extract::body::JsonBody;
-use crate::extract::change::{self, change_schema};
+use crate::extract::change::change_schema;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency, precondition};
@@ -239,7 +239,7 @@ async fn apply(
     if edit.url.take_if(|url| masking::is_masked(url)).is_some_and(|url| url.0 != masking::masked(&saved.url)) {
         return Err(masked_password());
     }
-    let command = change::command(app, caller, Edit::Webhook(edit.clone())).await?;
+    let command = Edit::Webhook(edit.clone()).into_command();
     let done = precondition::propose(app, caller, headers, command).await??;
     let webhook = match app.read_own(done.index, query::webhooks).await {
         // This node is behind, and no other response has the new secret.

@@ -1,11 +1,10 @@
-//! An organiser's webhooks, which get the events of their own sales. Requires cluster version 7.
+//! An organiser's webhooks, which get the events of their own sales.
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Permission, Webhook};
 use holdfast_ledger::id::{UserId, WebhookId};
-use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
@@ -18,7 +17,6 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
 use crate::model::operator::webhooks::WebhookView;
-use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
@@ -87,12 +85,6 @@ async fn create_own(
     let (url, event_types) =
         body.without_read_only::<WebhookBody, WebhookView>().parse_known::<WebhookBody>()?.read(true)?;
     let organiser = own(&app, &caller).await?.value.organiser;
-    if !versions::rejects_guest_webhooks(app.cluster_version()) {
-        let seen = app.read(Consistency::Stale, |state| query::user(state, organiser)).await?;
-        if seen.value.is_none_or(|user| user.guest.is_some()) {
-            return Err(refused(&Refusal::Forbidden, seen.now_ms).log_index(seen.index));
-        }
-    }
     super::add(&app, &caller, &headers, Some(organiser), (url, event_types)).await
 }
 

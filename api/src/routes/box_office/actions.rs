@@ -28,7 +28,7 @@ pub(super) fn ids(PathTexts(show, order): &PathTexts) -> Result<(ShowId, OrderId
 
 /// `POST /api/shows/:id/orders/:orderId/refund`: refunds this date's part of an order. The body has `ticketIds` or
 /// `amount`; without a body, all that is left is refunded. For an issued order, it records that the caller has repaid
-/// the money. For the organiser and managers. Requires cluster version 7.
+/// the money. For the organiser and managers.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/refund", tag = "box office", security(("session" = [])),
     params(IdempotencyParam), request_body = Option<RefundBody>,
@@ -51,7 +51,7 @@ pub async fn refund_show_order(
 }
 
 /// `POST /api/shows/:id/orders/:orderId/repaid`: records that the box office has repaid all that an issued order or a
-/// bank transfer is owed. It moves no money. For the organiser and managers. Requires cluster version 7.
+/// bank transfer is owed. It moves no money. For the organiser and managers.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/repaid", tag = "box office", security(("session" = [])),
     params(IdempotencyParam),
@@ -74,7 +74,6 @@ pub async fn record_repaid(
 /// `POST /api/shows/:id/orders/:orderId/unpaid`: ends an order whose invoice was never paid, or a bank transfer that was
 /// confirmed by mistake. Its tickets are void, and it gets a credit note without a repayment. As after a refund, standing
 /// tickets go on sale at once, and seats have `offSale` until they are sent to `…/relist`. For the organiser and managers.
-/// Requires cluster version 8.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/unpaid", tag = "box office", security(("session" = [])),
     params(IdempotencyParam),
@@ -96,7 +95,7 @@ pub async fn record_unpaid(
 }
 
 /// `POST /api/shows/:id/orders/:orderId/withdraw-refunds`: ends all that the box office owes for an order, without
-/// money. The buyer can read the reason. For the organiser and managers. Requires cluster version 8.
+/// money. The buyer can read the reason. For the organiser and managers.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/withdraw-refunds", tag = "box office", security(("session" = [])),
     params(IdempotencyParam), request_body = ReasonBody,
@@ -130,7 +129,7 @@ pub struct RelistBody<'a> {
 impl Members for RelistBody<'_> {}
 
 /// `POST /api/shows/:id/orders/:orderId/relist`: puts refunded seats on sale again. A seat whose refund is in
-/// progress follows when the money has arrived. For the organiser and managers. Requires cluster version 7.
+/// progress follows when the money has arrived. For the organiser and managers.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/relist", tag = "box office", security(("session" = [])),
     params(IdempotencyParam), request_body = RelistBody,
@@ -166,7 +165,7 @@ impl Members for BuyerEmailBody<'_> {}
 
 /// `PUT /api/shows/:id/orders/:orderId/email`: sets or corrects the address of an order that was bought as a guest, also
 /// after an account has received it, and sends its tickets there. A correction replaces the codes, and the old address
-/// is told. For the show's staff. Requires cluster version 7.
+/// is told. For the show's staff.
 #[utoipa::path(
     put, path = "/api/shows/{id}/orders/{orderId}/email", tag = "box office", security(("session" = [])),
     params(IdempotencyParam), request_body = BuyerEmailBody,
@@ -197,7 +196,6 @@ pub async fn correct_buyer_email(
 }
 
 /// `POST /api/shows/:id/orders/:orderId/resend`: emails the buyer their upcoming tickets again. For the show's staff.
-/// Requires cluster version 7.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/resend", tag = "box office", security(("session" = [])),
     params(IdempotencyParam),

@@ -1,5 +1,4 @@
-//! Orders that are paid by bank transfer: the request, the staff's search, and money that buys nothing. Requires cluster
-//! version 11.
+//! Orders that are paid by bank transfer: the request, the staff's search, and money that buys nothing.
 
 use std::collections::BTreeSet;
 
@@ -68,7 +67,7 @@ impl Members for RequestBody<'_> {}
 
 /// `POST /api/orders/:id/bank-transfer`: lets a lock wait for a transfer to the organiser's account, and emails the
 /// payment request. Its buyer sends it, or the show's staff for a hold. A repeated request changes nothing, unless staff
-/// send `payBy` or `email`. Requires cluster version 11.
+/// send `payBy` or `email`.
 #[utoipa::path(
     post, path = "/api/orders/{id}/bank-transfer", tag = "orders", security(("session" = [])),
     params(IdempotencyParam), request_body = Option<RequestBody>,
@@ -258,7 +257,7 @@ impl Members for MoneyBody<'_> {}
 
 /// `POST /api/shows/:id/orders/:orderId/received`: records money that has arrived for an ended bank transfer, and so has
 /// to go back. The buyer is notified, and the order is among the repayments that are due until it is sent to `…/repaid`.
-/// For the show's staff. Requires cluster version 11.
+/// For the show's staff.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/received", tag = "box office", security(("session" = [])),
     params(IdempotencyParam), request_body = MoneyBody,

@@ -4,25 +4,21 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Permission, Principal};
-use holdfast_ledger::id::OrderId;
 use holdfast_ledger::limits::BUYER_NAME_CHARS_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
-use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use crate::app::{App, Ledger};
+use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::declared::Need;
 use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::routes::orders::owned;
-use crate::versions;
-use crate::wire::error::{ApiError, refused};
+use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
@@ -49,8 +45,8 @@ pub fn read_name(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
 }
 
 /// `PUT /api/orders/:orderId/name`: sets the buyer's name in one of the caller's orders of an organised show. The
-/// show's staff and gates see it. Send it before the payment if the show has `asksName`. Requires cluster version 7.
-/// Since version 8, staff can correct the name in a sold order, and since version 10 in a hold.
+/// show's staff and gates see it. Send it before the payment if the show has `asksName`.
+/// Staff can correct the name in a sold order, and in a hold.
 #[utoipa::path(
     put, path = "/api/orders/{id}/name", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     request_body = NameBody,
@@ -86,13 +82,6 @@ pub async fn set_buyer_name(
             owned(seen.value, &caller, seen.index)?;
         }
     }
-    if !name.is_empty() && !versions::rejects_erased_names(app.cluster_version()) {
-        let principal = caller.principal();
-        let seen = app.read(Consistency::Linearizable, |state| finds_erased_buyer(state, principal, order)).await?;
-        if seen.value {
-            return Err(refused(&Refusal::UserNotFound, seen.now_ms).message(ERASED_BUYER).log_index(seen.index));
-        }
-    }
     let command = Command::SetBuyerName { order, name };
     let done = idempotency::once(&app, &caller, &headers, command).await?.map_err(|rejected| {
         let is_erased = rejected.refusal == Refusal::UserNotFound;
@@ -100,13 +89,4 @@ pub async fn set_buyer_name(
         if is_erased { error.message(ERASED_BUYER) } else { error }
     })?;
     Ok(marked(no_content(done.index), done.replayed))
-}
-
-/// Returns whether an order's buyer is erased, to staff who may find it. The ledger rejects other callers anyway.
-fn finds_erased_buyer(state: &Ledger, principal: Principal, id: OrderId) -> Result<bool, StoreError> {
-    let Some(order) = query::order(state, id)? else { return Ok(false) };
-    let Some(show) = order.shows.first() else { return Ok(false) };
-    let Some(organiser) = query::show(state, *show)?.and_then(|show| show.organiser) else { return Ok(false) };
-    let is_erased = query::user(state, order.user)?.is_some_and(|buyer| buyer.erased);
-    Ok(is_erased && query::may(state, principal, organiser, Permission::FindOrders)?)
 }

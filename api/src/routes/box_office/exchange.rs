@@ -95,7 +95,7 @@ fn as_conflict(refused: RefusedCommand) -> ApiError {
 
 /// `POST /api/shows/:id/orders/:orderId/exchange`: replaces paid tickets with other seats, or with tickets for another
 /// date of the production. Each keeps the price that was paid. The old codes are void, and the buyer is emailed the
-/// new ones. For the show's staff. Requires cluster version 8.
+/// new ones. For the show's staff.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/exchange", tag = "box office", security(("session" = [])),
     params(IdempotencyParam), request_body = ExchangeBody,

@@ -16,8 +16,8 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
-/// `POST /api/orders/:orderId/extend`: extends a live lock, as often as the policy allows. Since cluster version 10, the
-/// show's staff extend a hold in this way.
+/// `POST /api/orders/:orderId/extend`: extends a live lock, as often as the policy allows. The show's staff
+/// extend a hold in this way.
 #[utoipa::path(
     post, path = "/api/orders/{id}/extend", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     responses(

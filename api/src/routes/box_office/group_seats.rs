@@ -36,7 +36,7 @@ pub struct GroupQuery {
 }
 
 /// `GET /api/shows/:id/box-office/seats`: returns seats for a group, to issue by their ids. They are the best adjacent
-/// ones, or else in the fewest neighbouring rows of one section. For staff who may issue. Requires cluster version 7.
+/// ones, or else in the fewest neighbouring rows of one section. For staff who may issue.
 #[utoipa::path(
     get, path = "/api/shows/{id}/box-office/seats", tag = "box office", security(("session" = [])), params(GroupQuery),
     responses(

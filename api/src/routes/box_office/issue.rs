@@ -22,7 +22,6 @@ use crate::extract::{Limited, PathText, address_quota, idempotency, language};
 use crate::model::orders::OrderView;
 use crate::routes::price_codes::read_code;
 use crate::routes::users::new_email;
-use crate::versions;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
@@ -55,28 +54,27 @@ pub struct IssueBody<'a> {
     /// In place of the five members above. Either all parts have `ticketIds`, or none has.
     #[schema(value_type = Option<Vec<PartBody>>)]
     parts: Raw<'a>,
-    /// The code of a discount. `price` is compared before it. Requires cluster version 10.
+    /// The code of a discount. `price` is compared before it.
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
-    /// The total after the discount, as the member of staff saw it. Another one is rejected. Requires cluster version 10.
+    /// The total after the discount, as the member of staff saw it. Another one is rejected.
     #[schema(value_type = Option<Amount>)]
     total: Raw<'a>,
     /// How the buyer pays; a hold has none yet. Complimentary tickets cost 0, and `external` is the organiser's own
     /// payment provider.
     #[schema(value_type = Option<choices::IssueMethod>)]
     method: Raw<'a>,
-    /// `true`: only locks the tickets, until the order is confirmed, is released or expires. Requires cluster version 9.
+    /// `true`: only locks the tickets, until the order is confirmed, is released or expires.
     #[schema(value_type = Option<bool>)]
     hold: Raw<'a>,
-    /// `true`: the hold replaces the show's live holds with its `externalId`, which stay if it is rejected. Requires
-    /// cluster version 10.
+    /// `true`: the hold replaces the show's live holds with its `externalId`, which stay if it is rejected.
     #[schema(value_type = Option<bool>)]
     replace: Raw<'a>,
     /// The hold to confirm, or a buyer's own order of this show. For a bank transfer, send the amount that has arrived as
-    /// `total`, and the method `external`. Requires cluster version 9.
+    /// `total`, and the method `external`.
     #[schema(value_type = Option<EntityId>)]
     order_id: Raw<'a>,
-    /// Your own id of the order. Events have it, so it must not be personal data. Requires cluster version 9.
+    /// Your own id of the order. Events have it, so it must not be personal data.
     #[schema(value_type = Option<String>, max_length = 100)]
     external_id: Raw<'a>,
     /// The buyer's name, of up to 100 characters.
@@ -235,7 +233,7 @@ fn with_language(mut command: Command, language: Option<Language>) -> Command {
 /// `POST /api/shows/:id/issue`: issues tickets without the payment provider, or holds and later confirms them. It
 /// ignores the period of the sale, the waiting room and the limit for each buyer, but never the stock. An order that has
 /// expired is confirmed if its stock is still free. Send an `Idempotency-Key`, so that a retry is carried out once. For
-/// the show's staff. Requires cluster version 7.
+/// the show's staff.
 #[utoipa::path(
     post, path = "/api/shows/{id}/issue", tag = "box office", security(("session" = [])), params(IdempotencyParam),
     request_body = IssueBody,
@@ -281,10 +279,10 @@ pub async fn issue_tickets(
     }
     // A session that sells at the counter names its own language, and not the buyer's.
     let is_for_buyer = caller.is_program() || sent.method.is_none() || sent.order_id.is_some();
-    let language = language::of_request(&app, &headers)
-        .filter(|_| is_for_buyer && versions::has_hold_changes(app.cluster_version()))
+    let language = language::of_request(&headers)
+        .filter(|_| is_for_buyer)
         .and_then(|language| language::installed(language.as_str()));
-    // The key covers only the body, so that a retry matches after the cluster's version was raised.
+    // The key covers only the body, and not the language.
     let request = codec::encode(&command);
     let command = with_language(command, language);
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;

@@ -1,5 +1,4 @@
 //! The box office of an organised show: issuing tickets, its totals, and the show's orders. For the organiser's staff.
-//! Requires cluster version 7.
 
 mod actions;
 mod bank_transfers;

@@ -42,7 +42,6 @@ pub struct ShowOrdersQuery {
 
 /// `GET /api/shows/:id/orders`: returns the complete and refunded orders of a show, the newest first, each with its
 /// buyer and only this show's tickets. Without `limit` and `cursor` a page has up to 1,000. For the show's staff.
-/// Requires cluster version 7.
 #[utoipa::path(
     get, path = "/api/shows/{id}/orders", tag = "box office", security(("session" = [])),
     params(ShowOrdersQuery, PageQuery),
@@ -125,7 +124,7 @@ impl Named {
 }
 
 /// `GET /api/shows/:id/orders/:orderId`: returns one order, hold or bank transfer of a show, as the list has it. For the
-/// show's staff. Requires cluster version 7.
+/// show's staff.
 #[utoipa::path(
     get, path = "/api/shows/{id}/orders/{orderId}", tag = "box office", security(("session" = [])),
     responses((status = 200, description = "The order", body = OrderView))
@@ -142,7 +141,7 @@ pub async fn show_order(
 }
 
 /// `GET /api/shows/:id/orders/:orderId/tickets`: returns the signed tickets of an issued order that its buyer still
-/// holds, for printing. For staff who may issue. Requires cluster version 7.
+/// holds, for printing. For staff who may issue.
 #[utoipa::path(
     get, path = "/api/shows/{id}/orders/{orderId}/tickets", tag = "box office", security(("session" = [])),
     responses(
@@ -167,7 +166,7 @@ pub async fn issued_tickets(
 }
 
 /// `GET /api/shows/:id/orders/:orderId/tickets/:file`: returns one ticket of an issued order. `{ticket}.svg` is its QR
-/// code, and `{ticket}.jws` a file to keep. For staff who may issue. Requires cluster version 7.
+/// code, and `{ticket}.jws` a file to keep. For staff who may issue.
 #[utoipa::path(
     get, path = "/api/shows/{id}/orders/{orderId}/tickets/{file}", tag = "box office", security(("session" = [])),
     responses(

@@ -61,7 +61,7 @@ async fn sums(app: &App, show: ShowId, from_ms: u64) -> Result<(BTreeMap<(UserId
 }
 
 /// `GET /api/shows/:id/box-office`: returns what the box office has taken and repaid for a show, by method and by
-/// member of staff. For staff who may issue. Requires cluster version 7.
+/// member of staff. For staff who may issue.
 #[utoipa::path(
     get, path = "/api/shows/{id}/box-office", tag = "box office", security(("session" = [])), params(TillsQuery),
     responses((status = 200, description = "The totals", body = TotalsView))

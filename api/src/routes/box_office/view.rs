@@ -22,7 +22,6 @@ use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::session::Caller;
 use crate::model::orders::{EmailKind, OrderView};
 use crate::routes::order_details::OrderDetails;
-use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::headers::{Tag, json, marked};
 
@@ -50,9 +49,6 @@ async fn read_permitted(
     consistency: Consistency,
 ) -> Result<Show, ApiError> {
     let check = |state: &Ledger| {
-        if let Err(refusal) = versions::require_box_office(state.meta().version) {
-            return Ok(Err(refusal));
-        }
         let Some(show) = crate::routes::shows::visible(state, id, Some(caller))? else {
             return Ok(Err(Refusal::ShowNotFound));
         };

@@ -36,7 +36,7 @@ pub struct GateBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     name: Raw<'a>,
-    /// The only categories that it lists and admits. By default, these are all but add-ons. Requires cluster version 11.
+    /// The only categories that it lists and admits. By default, these are all but add-ons.
     #[schema(value_type = Option<Vec<EntityId>>)]
     category_ids: Raw<'a>,
 }

@@ -1,4 +1,4 @@
-//! The door of a show: its gates, their scans, and the lists that staff read. Requires cluster version 6.
+//! The door of a show: its gates, their scans, and the lists that staff read.
 //!
 //! A door covers one seller's tickets of one show. That seller uses it with their session, and staff with the token of
 //! a gate, which allows nothing else.

@@ -5,13 +5,11 @@ use holdfast_ledger::command::{Command, Seen, Wanted, WantedSeat};
 use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::money::Decimal;
-use holdfast_ledger::version::Version;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
 use crate::routes::price_codes::read_code;
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::{Amount, EntityId};
@@ -45,7 +43,7 @@ pub struct PlaceBody<'a> {
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
     /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
-    /// whose payment is in progress stays too. Ignored below cluster version 9.
+    /// whose payment is in progress stays too.
     #[schema(value_type = Option<bool>)]
     replace: Raw<'a>,
     /// `false`: an order whose total is 0 stays locked until `POST /api/payments` confirms it.
@@ -134,11 +132,11 @@ impl OrderOptions {
         }
     }
 
-    pub fn placing(self, items: OrderItems<'_>, version: Version) -> Placing {
-        let replaces = self.replaces && versions::has_replaced_orders(version);
+    pub fn placing(self, items: OrderItems<'_>) -> Placing {
+        let replaces = self.replaces;
         let command = match (items, self.code.as_deref()) {
             // A discount is for seats without a named price too.
-            (OrderItems::Seats(seats), Some(code)) if !replaces && versions::has_discounts(version) => {
+            (OrderItems::Seats(seats), Some(code)) if !replaces => {
                 Command::PlaceCodedSeats { seats: seats.into_owned(), code: code.into() }
             }
             (items, code) => OrderRequest { items, code, replaces, has_standard_prices: false }.into_command(),
@@ -161,10 +159,10 @@ pub fn seen_price(raw: Raw, field: &'static str, errors: &mut FieldErrors) -> Op
 }
 
 impl<'a> PlaceBody<'a> {
-    pub fn placing(self, version: Version) -> Result<Placing, ApiError> {
+    pub fn placing(self) -> Result<Placing, ApiError> {
         let mut errors = FieldErrors::default();
         let options = OrderOptions::read([self.code, self.replace, self.confirm], &mut errors);
-        Ok(options.placing(OrderItems::Seats(self.wanted(errors)?.into()), version))
+        Ok(options.placing(OrderItems::Seats(self.wanted(errors)?.into())))
     }
 
     fn wanted(self, mut errors: FieldErrors) -> Result<Vec<WantedSeat>, ApiError> {

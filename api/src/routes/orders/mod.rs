@@ -73,7 +73,7 @@ pub async fn place(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let placing = body.parse_known::<PlaceBody>()?.placing(app.cluster_version())?;
+    let placing = body.parse_known::<PlaceBody>()?.placing()?;
     lock(&app, &caller, limited, &headers, placing).await
 }
 

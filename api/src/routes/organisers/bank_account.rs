@@ -1,4 +1,4 @@
-//! The account to which an organiser's buyers transfer. Requires cluster version 11.
+//! The account to which an organiser's buyers transfer.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -92,7 +92,7 @@ pub async fn bank_account(State(app): State<App>, caller: Caller) -> Result<Resp
 }
 
 /// `PUT /api/organisers/me/bank-account`: sets or corrects that account, and emails its owner. Orders that wait for a
-/// transfer show the new one. Only for the owner's session, and with an operator's permission. Requires cluster version 11.
+/// transfer show the new one. Only for the owner's session, and with an operator's permission.
 #[utoipa::path(
     put, path = "/api/organisers/me/bank-account", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam), request_body = AccountBody,
@@ -110,7 +110,7 @@ pub async fn set_bank_account(
 }
 
 /// `DELETE /api/organisers/me/bank-account`: removes that account, so that nobody is asked to pay to it. Only for the
-/// owner's session. Requires cluster version 11.
+/// owner's session.
 #[utoipa::path(
     delete, path = "/api/organisers/me/bank-account", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam),

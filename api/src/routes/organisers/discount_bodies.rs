@@ -60,8 +60,7 @@ pub struct DiscountBody<'a> {
 
 impl Members for DiscountBody<'_> {}
 
-/// The new values of a discount. `null` removes its limit, its end, its production or its categories. Below cluster
-/// version 11, only `limit` and `until` may differ from the stored values.
+/// The new values of a discount. `null` removes its limit, its end, its production or its categories.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = DiscountChange, example = json!({"percent": 5, "limit": 2}))]
 #[serde(rename_all = "camelCase")]

@@ -1,4 +1,4 @@
-//! An organiser's discounts, for staff who may set prices. Requires cluster version 10.
+//! An organiser's discounts, for staff who may set prices.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -20,8 +20,7 @@ use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery, acting, idempotency};
 use crate::model::discounts::{CodeView, DiscountView};
-use crate::versions;
-use crate::wire::error::{ApiError, refused};
+use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{IdempotencyParam, Problem};
@@ -84,9 +83,7 @@ fn respond(status: StatusCode, seen: Reading<Option<DiscountView>>) -> Result<Re
 
 /// Returns the organiser whose discounts the caller may see and change.
 async fn organiser(app: &App, caller: &Caller, freshness: Consistency) -> Result<UserId, ApiError> {
-    let organiser = acting::workplace(app, caller, Permission::Shows, freshness).await?;
-    versions::require_discounts(app.cluster_version()).map_err(|refusal| refused(&refusal, 0))?;
-    Ok(organiser)
+    acting::workplace(app, caller, Permission::Shows, freshness).await
 }
 
 /// Responds with the discount that a command has created or changed.
@@ -105,12 +102,11 @@ async fn saved(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> R
 }
 
 /// `GET /api/organisers/me/discounts`: returns the discounts of the organiser for whom the caller works, the newest
-/// first. A page ends early once it has 20,000 codes. Requires cluster version 10.
+/// first. A page ends early once it has 20,000 codes.
 #[utoipa::path(
     get, path = "/api/organisers/me/discounts", tag = "organisers", security(("session" = [])), params(PageQuery),
     responses(
         (status = 200, description = "A page of discounts", body = Vec<DiscountView>),
-        (status = 409, description = "The cluster's version is below 10", body = Problem),
     )
 )]
 pub async fn list_discounts(State(app): State<App>, caller: Caller, paging: Paging) -> Result<Response, ApiError> {
@@ -120,7 +116,7 @@ pub async fn list_discounts(State(app): State<App>, caller: Caller, paging: Pagi
 }
 
 /// `POST /api/organisers/me/discounts`: creates a discount with its codes. It lowers standard prices and their steps, but
-/// no concession, price with a code, resale or offer from a waiting list. Requires cluster version 10.
+/// no concession, price with a code, resale or offer from a waiting list.
 #[utoipa::path(
     post, path = "/api/organisers/me/discounts", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam), request_body = DiscountBody,
@@ -143,18 +139,16 @@ pub async fn create_discount(
     let (discount, codes) = body.parse_known::<DiscountBody>()?.read()?;
     limited.bulk_rows(&app, &caller, codes.len()).await?;
     let command = Command::CreateDiscount { discount: Box::new(discount), codes, tagged: Default::default() };
-    let request =
-        idempotency::request_with_body(&app, &caller, &headers, &body, |body| [b"discount", body].concat()).await?;
+    let request = idempotency::request_with_body(&headers, &body, |body| [b"discount", body].concat());
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     saved(&app, &caller, StatusCode::CREATED, &done).await
 }
 
-/// `GET /api/organisers/me/discounts/:id`: returns a discount, with the uses of its codes. Requires cluster version 10.
+/// `GET /api/organisers/me/discounts/:id`: returns a discount, with the uses of its codes.
 #[utoipa::path(
     get, path = "/api/organisers/me/discounts/{id}", tag = "organisers", security(("session" = [])), params(ReadQuery),
     responses(
         (status = 200, description = "The discount", body = DiscountView),
-        (status = 409, description = "The cluster's version is below 10", body = Problem),
     )
 )]
 pub async fn show_discount(
@@ -168,14 +162,14 @@ pub async fn show_discount(
 }
 
 /// `PATCH /api/organisers/me/discounts/:id`: changes the fields that are sent. Tickets that are locked or sold keep their
-/// prices. Requires cluster version 10 for the limit and the end, and 11 for the others.
+/// prices.
 #[utoipa::path(
     patch, path = "/api/organisers/me/discounts/{id}", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam), request_body = ChangeBody,
     responses(
         (status = 200, description = "The discount", body = DiscountView),
         (status = 404, description = "There is no such discount or production", body = Problem),
-        (status = 409, description = "A code has more tickets than the limit, or the cluster's version is too low", body = Problem),
+        (status = 409, description = "A code has more tickets than the limit", body = Problem),
     )
 )]
 pub async fn change_discount(
@@ -191,24 +185,10 @@ pub async fn change_discount(
     let organiser = organiser(&app, &caller, Consistency::Linearizable).await?;
     let seen = app.read(Consistency::Linearizable, |state| query::discount(state, organiser, id)).await?;
     let stored = seen.value.ok_or_else(|| ApiError::not_found("discount_not_found").log_index(seen.index))?;
-    let (change, mut tagged) = sent.read(&stored)?;
-    if !versions::has_discount_edits(seen.version) {
-        tagged = without_unchanged(tagged, &stored);
-    }
+    let (change, tagged) = sent.read(&stored)?;
     let command = Command::ChangeDiscount { discount: id, change, tagged };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     saved(&app, &caller, StatusCode::OK, &done).await
-}
-
-/// Leaves out the values that a discount has already, so that a cluster at version 10 takes it back whole.
-fn without_unchanged(tagged: DiscountFields, stored: &Discount) -> DiscountFields {
-    DiscountFields {
-        name: tagged.name.filter(|name| *name != stored.name),
-        reduction: tagged.reduction.filter(|reduction| *reduction != stored.reduction),
-        production: tagged.production.filter(|production| *production != stored.production),
-        categories: tagged.categories.filter(|categories| *categories != stored.categories),
-        ..tagged
-    }
 }
 
 fn change_of_codes(discount: DiscountId, codes: CodeChange) -> Command {
@@ -216,7 +196,7 @@ fn change_of_codes(discount: DiscountId, codes: CodeChange) -> Command {
     Command::ChangeDiscount { discount, change: DiscountChange::default(), tagged }
 }
 
-/// `POST /api/organisers/me/discounts/:id/codes`: adds codes to a discount, all or none. Requires cluster version 11.
+/// `POST /api/organisers/me/discounts/:id/codes`: adds codes to a discount, all or none.
 #[utoipa::path(
     post, path = "/api/organisers/me/discounts/{id}/codes", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam), request_body = NewCodesBody,
@@ -237,20 +217,19 @@ pub async fn add_discount_codes(
     let id: DiscountId = path_id(&id, "id")?;
     limited.bulk_rows(&app, &caller, codes.len()).await?;
     let covered = |body: &[u8]| [b"codes", &id.as_bytes()[..], body].concat();
-    let request = idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?;
+    let request = idempotency::request_with_body(&headers, &body, covered);
     let command = change_of_codes(id, CodeChange::Add(codes));
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     saved(&app, &caller, StatusCode::OK, &done).await
 }
 
 /// `POST /api/organisers/me/discounts/:id/codes/end`: ends some codes of a discount, all or none. Tickets that are locked
-/// or sold keep their prices. Requires cluster version 11.
+/// or sold keep their prices.
 #[utoipa::path(
     post, path = "/api/organisers/me/discounts/{id}/codes/end", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam), request_body = EndedCodesBody,
     responses(
         (status = 200, description = "The discount", body = DiscountView),
-        (status = 409, description = "The cluster's version is below 11", body = Problem),
     )
 )]
 pub async fn end_discount_codes(

@@ -18,7 +18,6 @@ use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
 use crate::extract::{QueryOf, acting, paging};
 use crate::routes::events::cluster;
-use crate::versions;
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
@@ -144,10 +143,7 @@ impl Feed {
             events.extend(event.part_for(self.organiser, &own));
         }
         let meta = state.meta();
-        let cursor = match versions::has_shop_cursors(meta.version) {
-            true => format!("{}-{seq}-{}", meta.lineage, self.cluster),
-            false => format!("{}-{seq}", meta.lineage),
-        };
+        let cursor = format!("{}-{seq}-{}", meta.lineage, self.cluster);
         Ok(FeedPage { events, cursor, has_more: seq < meta.event_seq })
     }
 }

@@ -1,4 +1,4 @@
-//! An organiser's logo. Requires cluster version 9.
+//! An organiser's logo.
 
 use axum::body::Body;
 use axum::extract::State;
@@ -44,7 +44,7 @@ pub async fn organiser_logo(
 }
 
 /// `PUT /api/organisers/me/logo`: sets the logo of the organiser for whom the caller works, from a file of up to 5 MiB and
-/// 25 megapixels. Their page, events, emails and tickets show it. Requires cluster version 9.
+/// 25 megapixels. Their page, events, emails and tickets show it.
 #[utoipa::path(
     put, path = "/api/organisers/me/logo", tag = "organisers", security(("session" = [])), params(IdempotencyParam),
     request_body(content(
@@ -64,7 +64,7 @@ pub async fn set_own_logo(
     propose(&app, (&caller, organiser), &headers, Some(logo)).await
 }
 
-/// `DELETE /api/organisers/me/logo`: removes that logo. Requires cluster version 9.
+/// `DELETE /api/organisers/me/logo`: removes that logo.
 #[utoipa::path(
     delete, path = "/api/organisers/me/logo", tag = "organisers", security(("session" = [])), params(IdempotencyParam),
     responses((status = 200, description = "The profile, without a logo", body = ProfileView))

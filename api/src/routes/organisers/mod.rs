@@ -1,4 +1,4 @@
-//! Organisers: their profile, their bank account, their staff, their discounts and their events. Requires cluster version 7.
+//! Organisers: their profile, their bank account, their staff, their discounts and their events.
 //!
 //! `me` is the organiser for whom the caller works: their own account, unless they have joined a staff.
 

@@ -21,7 +21,7 @@ use crate::app::token::Purpose;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, change, idempotency, language, precondition};
+use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, idempotency, language, precondition};
 use crate::model::organisers::ProfileView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, changed};
@@ -47,12 +47,11 @@ struct ProfileBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     tax_number: Raw<'a>,
-    /// A line for receipts, such as the reason for an exemption from tax. Requires cluster version 8.
+    /// A line for receipts, such as the reason for an exemption from tax.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     tax_note: Raw<'a>,
     /// The language of receipts, of the box office's orders and of default names, such as `de`.
-    /// Requires cluster version 8.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     language: Raw<'a>,
@@ -158,7 +157,7 @@ pub async fn show_profile(
 }
 
 /// `PUT /api/organisers/me`: changes the profile of the organiser for whom the caller works. While the contact address
-/// is not confirmed, this sends its link again, at most every ten minutes. Requires cluster version 7.
+/// is not confirmed, this sends its link again, at most every ten minutes.
 #[utoipa::path(
     put, path = "/api/organisers/me", tag = "organisers", security(("session" = [])), 
     params(IdempotencyParam),
@@ -173,14 +172,13 @@ pub async fn put_profile(
 ) -> Result<Response, ApiError> {
     let organiser = acting::workplace(&app, &caller, Permission::Shows, Consistency::Linearizable).await?;
     let saved = app.read(Consistency::Stale, |state| query::profile(state, organiser)).await?.value;
-    let request =
-        idempotency::request_with_body(&app, &caller, &headers, &body, |body| [b"profile", body].concat()).await?;
+    let request = idempotency::request_with_body(&headers, &body, |body| [b"profile", body].concat());
     let edit = body.without_read_only::<ProfileBody, ProfileView>().parse_known::<ProfileBody>()?.edit()?;
     let contact = edit.contact_email.as_ref().or(saved.as_ref().map(|saved| &saved.details.contact_email));
     if saved.as_ref().and_then(Profile::confirmed_contact).unwrap_or_default() != contact.map_or("", String::as_str) {
         address_quota::take_email_once(&app, &caller, limited, &headers).await?;
     }
-    let command = change::command(&app, &caller, Edit::Profile(edit)).await?;
+    let command = Edit::Profile(edit).into_command();
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     let read = |state: &Ledger| {
         let organiser = match done.reply {
@@ -193,7 +191,7 @@ pub async fn put_profile(
 }
 
 /// `POST /api/organisers/contact/confirm`: confirms a contact address with the token of its emailed link. It needs no
-/// session. Requires cluster version 7.
+/// session.
 #[utoipa::path(
     post, path = "/api/organisers/contact/confirm", tag = "organisers", request_body = TokenBody,
     responses(

@@ -93,7 +93,6 @@ pub async fn list_staff(State(app): State<App>, caller: Caller, Fresh(freshness)
 
 /// `POST /api/organisers/me/staff`: invites an address to the caller's staff, and emails it the token. The invitation
 /// lasts a week, and replaces an earlier one to that address. A member who is invited in another role has it at once.
-/// Requires cluster version 7.
 #[utoipa::path(
     post, path = "/api/organisers/me/staff", tag = "organisers", security(("session" = [])), params(IdempotencyParam),
     request_body = InvitationBody,
@@ -135,7 +134,7 @@ pub async fn invite_staff(
 }
 
 /// `POST /api/organisers/staff/accept`: joins an organiser's staff with the token of an invitation to the caller's
-/// address. An account that has never sold anything works for that organiser from now on. Requires cluster version 7.
+/// address. An account that has never sold anything works for that organiser from now on.
 #[utoipa::path(
     post, path = "/api/organisers/staff/accept", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam), request_body = TokenBody,
@@ -168,7 +167,7 @@ pub async fn accept_invitation(
 
 /// `DELETE /api/organisers/me/staff/:id`: removes a member of staff, or withdraws an invitation. It takes effect at
 /// once, also for the member's API keys. Links of gates that they know, and webhooks that they have added, stay until
-/// those are removed. Requires cluster version 7.
+/// those are removed.
 #[utoipa::path(
     delete, path = "/api/organisers/me/staff/{id}", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam),

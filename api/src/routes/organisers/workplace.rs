@@ -34,7 +34,7 @@ impl Members for WorkplaceBody<'_> {}
 
 /// `PUT /api/users/me/workplace`: chooses the organiser for whom the caller works when a request and its key name none.
 /// New shows and tickets are that organiser's, and so are the lists of `seller=me` and of sales. Requests that name a show
-/// do not depend on it. Requires cluster version 7.
+/// do not depend on it.
 #[utoipa::path(
     put, path = "/api/users/me/workplace", tag = "organisers", security(("session" = [])), params(IdempotencyParam),
     request_body = WorkplaceBody, responses((status = 204, description = "Chosen"))
@@ -55,7 +55,7 @@ pub async fn choose_workplace(
     Ok(marked(no_content(done.index), done.replayed))
 }
 
-/// `DELETE /api/organisers/:id/membership`: leaves an organiser's staff. Requires cluster version 7.
+/// `DELETE /api/organisers/:id/membership`: leaves an organiser's staff.
 #[utoipa::path(
     delete, path = "/api/organisers/{id}/membership", tag = "organisers", security(("session" = [])),
     responses(

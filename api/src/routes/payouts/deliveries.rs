@@ -61,7 +61,7 @@ impl Listed {
 }
 
 /// `GET /api/sales/deliveries`: returns the orders that wait for the seller's tickets, oldest first. A ticket with
-/// `sentAt` is to be sent again, because the buyer's address was corrected. From cluster version 9, an order is
+/// `sentAt` is to be sent again, because the buyer's address was corrected. An order is
 /// listed only after its capture, and not during a dispute.
 #[utoipa::path(
     get, path = "/api/sales/deliveries", tag = "tickets", security(("session" = [])),
@@ -147,7 +147,7 @@ pub struct SaleRefundView {
 /// `POST /api/sales/orders/:id/refund`: refunds an issued order on all its dates, or the seller's loose tickets in an
 /// order. The body has `ticketIds` or `amount`; without a body, all that is left is refunded. For an issued order, it
 /// records that the caller has repaid the money, without a body also what a cancellation owes. That is for the organiser
-/// and managers, and requires cluster version 11.
+/// and managers.
 #[utoipa::path(
     post, path = "/api/sales/orders/{id}/refund", tag = "tickets", security(("session" = [])),
     params(IdempotencyParam), request_body = Option<RefundBody>,

@@ -1,4 +1,4 @@
-//! Sellers' balances, payouts and deliveries. Changes require cluster version 8.
+//! Sellers' balances, payouts and deliveries.
 
 mod account;
 mod balances;

@@ -108,7 +108,7 @@ pub async fn balance_totals(
 }
 
 /// `POST /api/operator/balances/:sellerId/approve-refunds`: has all refunds paid that now wait for this seller's
-/// balances. The seller owes that money from then on. Requires cluster version 9.
+/// balances. The seller owes that money from then on.
 #[utoipa::path(
     post, path = "/api/operator/balances/{sellerId}/approve-refunds", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam),

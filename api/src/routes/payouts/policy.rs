@@ -16,7 +16,6 @@ use crate::extract::body::JsonBody;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, ReadQuery, idempotency};
 use crate::model::payouts::PayoutPolicyView;
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields;
 use crate::wire::fields::{FieldErrors, Members, Raw};
@@ -28,8 +27,7 @@ fn read(state: &Ledger) -> Result<PayoutPolicyView, StoreError> {
     let (restored_to, comparing) = (control.lost_since_ms.map(rfc3339), control.compare_since_ms().map(|_| true));
     let PayoutPolicy { enabled, terms, own_sellers, paused } = control.policy;
     let (fee_percent, delay_days) = (terms.fee.to_string(), terms.delay_days);
-    let needs_cover = control.tagged.trusts_sellers.is_none();
-    let refunds_need_cover = versions::has_guarded_balances(state.meta().version).then_some(needs_cover);
+    let refunds_need_cover = Some(control.tagged.trusts_sellers.is_none());
     Ok(PayoutPolicyView {
         enabled,
         fee_percent,
@@ -76,7 +74,7 @@ struct PolicyBody<'a> {
     /// Stops transfers, and the refunds of missed deliveries. A restore sets it.
     #[schema(value_type = Option<bool>)]
     paused: Raw<'a>,
-    /// `false` pays sellers' refunds whatever their balance is, also those that wait. Requires cluster version 9.
+    /// `false` pays sellers' refunds whatever their balance is, also those that wait.
     #[schema(value_type = Option<bool>)]
     refunds_need_cover: Raw<'a>,
 }

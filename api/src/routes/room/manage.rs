@@ -14,7 +14,7 @@ use super::status::{ModeView, RoomReading, RoomView};
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
-use crate::extract::{PathText, change, idempotency};
+use crate::extract::{PathText, idempotency};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
@@ -80,7 +80,7 @@ pub async fn put(
     let sent = body.parse_known::<RoomBody>()?;
     let (mode, keeps_cut_off) = (sent.mode()?, sent.accounts_created_before.is_none());
     let secrets = RoomSecrets { lottery: rand::random(), mailbox_key: rand::random() };
-    let command = change::command(&app, &caller, Edit::Room(RoomEdit { show, mode, keeps_cut_off, secrets })).await?;
+    let command = Edit::Room(RoomEdit { show, mode, keeps_cut_off, secrets }).into_command();
     let done = idempotency::once_for(&app, &caller, &headers, &codec::encode(&("room", show, mode)), command).await??;
     Ok(marked(json(StatusCode::OK, &changed(&app, show, done.index).await?.view(), done.index), done.replayed))
 }

@@ -1,4 +1,4 @@
-//! The waiting room of an organised show. Since version 6 of the cluster.
+//! The waiting room of an organised show.
 //!
 //! A visitor gets a token, polls the status document until the frontier has passed their rank, and exchanges the token
 //! for a pass. Only that last step is a log entry.

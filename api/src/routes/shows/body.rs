@@ -54,13 +54,11 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     ends_at: Raw<'a>,
-    /// The most standing tickets on each day, in all categories together. Seats and add-ons do not count. Requires
-    /// cluster version 11.
+    /// The most standing tickets on each day, in all categories together. Seats and add-ons do not count.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<u32>, maximum = 1_000_000)]
     capacity: Raw<'a>,
-    /// Lets buyers pay by bank transfer, and `null` ends that. The organiser needs an operator's permission. Requires
-    /// cluster version 11.
+    /// Lets buyers pay by bank transfer, and `null` ends that. The organiser needs an operator's permission.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<BankTermsBody>)]
     bank_transfer: Raw<'a>,
@@ -69,18 +67,16 @@ pub struct ShowBody<'a> {
     #[schema(value_type = Option<bool>)]
     asks_name: Raw<'a>,
     /// All that the checkout asks, up to 10. A published show hides a question that is left out, and keeps its answers.
-    /// Requires cluster version 9.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<QuestionBody>>)]
     questions: Raw<'a>,
     /// With a new name. `true`: buyers get something else, so the show is moved. Otherwise the name is a correction.
     #[schema(value_type = Option<bool>)]
     is_other_event: Raw<'a>,
-    /// `true`: a new venue, city or address names the same place, so the show is not moved. Requires cluster version 8.
+    /// `true`: a new venue, city or address names the same place, so the show is not moved.
     #[schema(value_type = Option<bool>)]
     is_correction: Raw<'a>,
-    /// The tax rate of new categories, in percent. Categories that have the old rate follow a change. Requires cluster
-    /// version 8.
+    /// The tax rate of new categories, in percent. Categories that have the old rate follow a change.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     tax_rate: Raw<'a>,
@@ -108,7 +104,7 @@ pub struct ShowBody<'a> {
     #[schema(value_type = Option<Time>)]
     sale_starts_at: Raw<'a>,
     /// `true`: a sale that has not begun, and starts within two days of the show, moves with a new start, unless
-    /// `saleStartsAt` is sent too. Other dates keep their sales. With `allDates`, it requires cluster version 11.
+    /// `saleStartsAt` is sent too. Other dates keep their sales.
     #[schema(value_type = Option<bool>)]
     sale_follows_start: Raw<'a>,
     /// Without it, the sale ends when the show starts. A show of several days gets its `endsAt`, and the sale follows that.
@@ -220,7 +216,7 @@ impl ShowBody<'_> {
             }
             date.extras.asks_name = questions.iter().any(Question::asks_buyer_name);
         }
-        // The flag alone needs no cluster version 9.
+        // `asksName` alone stores no questions.
         let is_flag =
             |it: &[Question]| show.tagged.questions.is_none() && it.iter().all(|it| *it == Question::implied());
         let questions = questions.filter(|questions| *questions != show.questions() && !is_flag(questions));

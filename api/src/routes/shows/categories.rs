@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{CategoryEdit, Edit, NewCategory, PriceEdit, PricedCategory};
-use holdfast_ledger::entities::{Days, PriceRules, Show, TaxRate};
+use holdfast_ledger::entities::{Days, Show, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::{
     CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, DAYS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX,
@@ -24,14 +24,13 @@ use super::productions::AllDatesQuery;
 use super::visibility::own_show;
 use crate::app::{App, Done};
 use crate::extract::body::JsonBody;
-use crate::extract::change::{self, RawObject, change_schema};
+use crate::extract::change::{RawObject, change_schema};
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, PathTexts, QueryOf, idempotency};
 use crate::model::shows::CategoryView;
 use crate::routes::price_codes::{Audience, read_code};
 use crate::routes::tickets::price_or_free;
-use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, path_id};
 use crate::wire::headers::{Tag, json, marked};
@@ -57,7 +56,7 @@ pub struct CategoryBody<'a> {
     capacity: Raw<'a>,
     /// The days of the show on which a standing ticket admits, counted from 1. By default, it admits on all. An empty
     /// list makes the category an add-on, which is sold only with a ticket. The days cannot change while buyers hold
-    /// tickets or wait for them. Requires cluster version 11.
+    /// tickets or wait for them.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<u32>>)]
     days: Raw<'a>,
@@ -105,16 +104,16 @@ struct NamedPriceBody<'a> {
     #[schema(value_type = Option<Time>)]
     until: Raw<'a>,
     /// `true`: `until` keeps its distance to the show's start, in a move and on other dates. `false`: it is a fixed time.
-    /// By default, an end from two days before the start follows it. Requires cluster version 8.
+    /// By default, an end from two days before the start follows it.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     follows_start: Raw<'a>,
     /// The same for `from`. By default, it follows the start from two days before it, unless `until` is fixed. A time that
-    /// is said to be fixed is the same on all dates. Below cluster version 9 it is ignored.
+    /// is said to be fixed is the same on all dates.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     from_follows_start: Raw<'a>,
-    /// `true`: a concession, which only a buyer who chooses it gets. Requires cluster version 8.
+    /// `true`: a concession, which only a buyer who chooses it gets.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     by_name_only: Raw<'a>,
@@ -148,7 +147,7 @@ impl NamedPriceBody<'_> {
     fn edit(&self, target: &Target, errors: &mut FieldErrors) -> PriceEdit {
         let Target { app, show, saved, .. } = *target;
         let zone = show.details.zone.as_deref().and_then(|name| Zone::read(name).ok());
-        let mut edit = PriceEdit {
+        let edit = PriceEdit {
             name: changed(self.name, |raw| errors.line(raw, "name", PRICE_NAME_CHARS_MAX)).flatten(),
             previous_name: self
                 .previous_name
@@ -159,19 +158,13 @@ impl NamedPriceBody<'_> {
             follows_start: changed(self.follows_start, |raw| raw.map(|_| errors.flag(raw, "followsStart"))),
             from_follows_start: changed(self.from_follows_start, |raw| {
                 raw.map(|_| errors.flag(raw, "fromFollowsStart"))
-            })
-            .filter(|_| versions::has_stated_times(app.cluster_version())),
+            }),
             by_name_only: changed(self.by_name_only, |raw| errors.flag(raw, "byNameOnly")),
             limit: changed(self.limit, |raw| raw.and_then(|_| errors.number(raw, "limit", 0..=CAPACITY_MAX))),
             code: changed(self.code, |raw| new_code(raw, errors)),
         };
         if edit.position_in(saved).is_none() {
             require_name_and_price(self.name, self.price, errors);
-        }
-        // An older cluster takes a price as it was read, with the default.
-        if !versions::has_price_meanings(app.cluster_version()) {
-            let rules = PriceRules { until_ms: edit.until_ms.flatten(), ..PriceRules::default() };
-            edit.follows_start = edit.follows_start.filter(|sent| *sent != rules.follows_start(show.details.starts_ms));
         }
         edit
     }
@@ -210,7 +203,6 @@ impl CategoryBody<'_> {
         let code_only = changed(self.code_only, |raw| errors.flag(raw, "codeOnly"));
         let by_name_only = by_name_only.or(is_new.then_some(is_wheelchair));
         let days = changed(self.days, |raw| raw.and_then(|_| days(raw, &mut errors)));
-        let days = days.filter(|days| days.is_some() || versions::has_day_tickets(app.cluster_version()));
         errors.settle(Some(CategoryEdit { name, price, capacity, by_name_only, tax_rate, code_only, prices, days }))
     }
 }
@@ -257,7 +249,7 @@ pub async fn create(
     let priced = edit.applied(defaults).map_err(|refusal| refused(&refusal, 0))?;
     let command = priced.command(id, None, query.dates(), app.cluster_version());
     let covered = |body: &[u8]| codec::encode(&(id, None::<CategoryId>, query.is_set(), body)).to_vec();
-    let request = idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?;
+    let request = idempotency::request_with_body(&headers, &body, covered);
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     respond(&app, StatusCode::CREATED, &show, &done).await
 }
@@ -279,7 +271,7 @@ pub async fn change(
 ) -> Result<Response, ApiError> {
     let (id, category): (ShowId, CategoryId) = (path_id(&id, "id")?, path_id(&category, "categoryId")?);
     let covered = |body: &[u8]| codec::encode(&(id, Some(category), query.is_set(), body)).to_vec();
-    let request = idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?;
+    let request = idempotency::request_with_body(&headers, &body, covered);
     let is_as_read = body.parse::<RawObject>().is_ok_and(|members| members.contains_key("seated"));
     let body = body.without_read_only::<CategoryBody, CategoryView>();
     let (sent, version) = (body.parse_known::<CategoryBody>()?, if_match(&headers)?);
@@ -293,7 +285,7 @@ pub async fn change(
         edit.capacity = None;
     }
     let edit = Edit::Category { show: id, category, version, dates: query.dates(), edit };
-    let command = change::command(&app, &caller, edit).await?;
+    let command = edit.into_command();
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     respond(&app, StatusCode::OK, &show, &done).await
 }

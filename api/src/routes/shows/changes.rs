@@ -207,8 +207,7 @@ pub async fn relocate(
     // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request
     // instead.
     let covered = |body: &[u8]| codec::encode(&("move", id, expected, body)).to_vec();
-    let key =
-        idempotency::key(&headers, &idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?)?;
+    let key = idempotency::key(&headers, &idempotency::request_with_body(&headers, &body, covered))?;
     let change = ShowChange { terms: Some(MoveTerms { refunds_end_ms, message }), ..change };
     let command = revision(&app, (id, &show), expected, (change, tagged), false).await?;
     let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;

@@ -30,7 +30,6 @@ use crate::model::days::DayView;
 use crate::model::discounts::ShowDiscountView;
 use crate::model::shows::{CategoryView, ShowView};
 use crate::routes::price_codes::{Audience, CodeQuery, discount_in};
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked};
@@ -94,7 +93,7 @@ impl Detailed {
 
     /// Takes the tickets that the buyer's next order replaces out of the counts of prices and of their code.
     fn without_replaced(mut self, state: &Ledger, buyer: Option<&Caller>) -> Result<Detailed, StoreError> {
-        let Some(buyer) = buyer.filter(|_| versions::has_replaced_orders(state.meta().version)) else {
+        let Some(buyer) = buyer else {
             return Ok(self);
         };
         let show = &self.stocked.show;
@@ -251,7 +250,7 @@ pub async fn create(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let new = body.parse_known::<ShowBody>()?.new_show()?;
-    let command = creation(&caller, new, app.cluster_version());
+    let command = creation(new);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let Reply::Show { show: id, .. } = done.reply else { unreachable!("creating a show replies with its id") };
     Ok(located(changed(&app, &caller, StatusCode::CREATED, id, &done).await?, &format!("/api/shows/{id}")))
@@ -287,8 +286,7 @@ pub async fn revise(
         request.extend(query.is_set().then_some(1));
         request
     };
-    let key =
-        idempotency::key(&headers, &idempotency::request_with_body(&app, &caller, &headers, &body, covered).await?)?;
+    let key = idempotency::key(&headers, &idempotency::request_with_body(&headers, &body, covered))?;
     let command = revision(&app, (id, &show), expected, change, query.is_set()).await?;
     let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;
     changed(&app, &caller, StatusCode::OK, id, &done).await

@@ -19,7 +19,6 @@ use utoipa::IntoParams;
 
 use super::matching::{Search, Zones};
 use super::view::StockedShow;
-use super::visibility::check_version;
 use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
@@ -281,7 +280,6 @@ pub async fn list(
 ) -> Result<Response, ApiError> {
     let (wanted, named) = (query.wanted()?, query.source(&app, caller, listing.freshness).await?);
     let seen = listing.read_first(&app, |state| Ok(query::shows_are_ready(state))).await?;
-    check_version(&seen)?;
     if !seen.value {
         let message = "Existing tickets are still being assigned to their shows";
         return Err(ApiError::conflict("shows_not_ready", message).retry_after(5).log_index(seen.index));

@@ -1,4 +1,4 @@
-//! Shows: finding them, organising them, and buying from their stock. Requires cluster version 6.
+//! Shows: finding them, organising them, and buying from their stock.
 //!
 //! An organised show has categories and perhaps a seating plan. An open show is derived from the details of loose
 //! tickets, and is only read here. A draft exists for its organiser alone: everybody else gets 404.

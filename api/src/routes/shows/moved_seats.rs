@@ -61,8 +61,7 @@ impl SeatMoveBody<'_> {
 }
 
 /// `POST /api/shows/:id/seats/move`: moves up to 10,000 seats to another category, by row or by section. Locked and
-/// sold tickets keep their price and title; at cluster version 8, the seats between two aisles stay if they have one. It
-/// may be repeated. Requires cluster version 8.
+/// sold tickets keep their price and title. It may be repeated.
 #[utoipa::path(
     post, path = "/api/shows/{id}/seats/move", tag = "shows", security(("session" = [])), params(IfMatchParam),
     request_body = SeatMoveBody, responses((status = 200, description = "The numbers of seats", body = MovedSeats))

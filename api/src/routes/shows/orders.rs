@@ -7,7 +7,6 @@ use holdfast_ledger::command::{Party, Preference};
 use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::{PARTIES_PER_ORDER_MAX, PARTY_MAX, PREFERRED_CATEGORIES_MAX};
-use holdfast_ledger::version::Version;
 use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -54,7 +53,7 @@ pub struct PartyBody<'a> {
     #[schema(value_type = Option<Vec<OneParty>>)]
     parties: Raw<'a>,
     /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
-    /// whose payment is in progress stays too. Ignored below cluster version 9.
+    /// whose payment is in progress stays too.
     #[schema(value_type = Option<bool>)]
     replace: Raw<'a>,
     /// `false`: an order whose total is 0 stays locked until `POST /api/payments` confirms it.
@@ -88,14 +87,14 @@ struct OneParty {
 }
 
 impl PartyBody<'_> {
-    fn placing(&self, show: ShowId, version: Version) -> Result<Placing, ApiError> {
+    fn placing(&self, show: ShowId) -> Result<Placing, ApiError> {
         let mut errors = FieldErrors::default();
         let options = OrderOptions::read([self.code, self.replace, self.confirm], &mut errors);
         let parties = match self.parties {
             None => self.party(show, &mut errors).map(|party| vec![party]),
             Some(_) => self.parties(show, &mut errors),
         };
-        Ok(options.placing(OrderItems::Parties(errors.settle(parties)?.into()), version))
+        Ok(options.placing(OrderItems::Parties(errors.settle(parties)?.into())))
     }
 
     fn parties(&self, show: ShowId, errors: &mut FieldErrors) -> Option<Vec<Party>> {
@@ -192,14 +191,13 @@ pub async fn place(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let placing = body.parse_known::<PartyBody>()?.placing(path_id(&id, "id")?, app.cluster_version())?;
+    let placing = body.parse_known::<PartyBody>()?.placing(path_id(&id, "id")?)?;
     lock(&app, &caller, limited, &headers, placing).await
 }
 
 /// Returns why [`place`] would reject this body for a new guest, if that is for lack of tickets.
 pub async fn refusal_of_parties(app: &App, show: &str, body: &serde_json::Value) -> Option<RefusedCommand> {
     let body = body.to_string();
-    let placing =
-        serde_json::from_str::<PartyBody>(&body).ok()?.placing(show.parse().ok()?, app.cluster_version()).ok()?;
+    let placing = serde_json::from_str::<PartyBody>(&body).ok()?.placing(show.parse().ok()?).ok()?;
     contested::refusal_of_newcomer(app, &OrderRequest::of(&placing.command)?).await
 }

@@ -1,6 +1,6 @@
 //! The dates of a production, the commands that create and change them, and the deletion of drafts and categories.
 
-use holdfast_ledger::command::{ChangeFields, Command, DateDetails, Dates, MoveTerms, ShowChange};
+use holdfast_ledger::command::{ChangeFields, Command, DateDetails, Dates, ShowChange};
 use holdfast_ledger::entities::{Show, ShowExtras, ShowFields, ShowStatus};
 use std::collections::BTreeMap;
 
@@ -8,12 +8,10 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::parse_rfc3339;
 use holdfast_ledger::id::ShowId;
-use holdfast_ledger::identity::inherited_production;
 use holdfast_ledger::limits::{DATES_PER_CHANGE_MAX, PAGE_ROWS_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::{Bound, Refusal};
 use holdfast_ledger::query::{self, Cursor, Page};
-use holdfast_ledger::version::Version;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 use serde::Deserialize;
@@ -27,7 +25,6 @@ use crate::extract::session::{Caller, Identity};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
 use crate::model::shows::ShowView;
 use crate::routes::door::entry_window::zone_of;
-use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{marked, no_content};
@@ -51,19 +48,12 @@ impl AllDatesQuery {
     }
 }
 
-/// Returns the command that creates a draft. Below version 7, a show's production follows from its details.
-pub fn creation(
-    caller: &Caller,
-    (date, currency, tagged): (DateDetails, Currency, ShowFields),
-    version: Version,
-) -> Command {
+/// Returns the command that creates a draft.
+pub fn creation((date, currency, tagged): (DateDetails, Currency, ShowFields)) -> Command {
     if tagged != ShowFields::default() {
         return Command::CreateTaggedDate { date: Box::new(date), currency, tagged };
     }
-    let is_implied = |production| {
-        !versions::has_productions(version) && production == inherited_production(caller.signed_in.user, &date.details)
-    };
-    if date.extras == ShowExtras::default() && date.production.is_none_or(is_implied) {
+    if date.extras == ShowExtras::default() && date.production.is_none() {
         return Command::CreateShow { details: Box::new(date.details), currency };
     }
     Command::CreateDate { date: Box::new(date), currency }
@@ -83,25 +73,13 @@ pub async fn revision(
         let message = "A new time zone cannot be applied to all dates. Change each date, with its start";
         return Err(ApiError::bad_field("timeZone", "invalid", message));
     }
-    if date.details.zone != show.details.zone && versions::has_price_meanings(app.cluster_version()) {
+    if date.details.zone != show.details.zone {
         tagged.times_in_zone = Some(times_in_zone(app, show, date).await?);
     }
     if tagged != ChangeFields::default() {
         return Ok(Command::ChangeTaggedShow { show: id, version, change: Box::new(change), all_dates, tagged });
     }
-    let is_plain = date.extras == show.extras && date.production.is_none_or(|it| Some(it) == show.production());
-    if versions::has_productions(app.cluster_version()) || all_dates || !is_plain {
-        return Ok(Command::ChangeShow { show: id, version, change: Box::new(change), all_dates });
-    }
-    // Below version 7, the ledger accepts any start.
-    check_start(app, show, &change)?;
-    let details = Box::new(change.date.details);
-    Ok(match change.terms {
-        Some(MoveTerms { refunds_end_ms, message }) => {
-            Command::MoveShow { show: id, details, version, refunds_end_ms, message }
-        }
-        None => Command::ReviseShow { show: id, details, version },
-    })
+    Ok(Command::ChangeShow { show: id, version, change: Box::new(change), all_dates })
 }
 
 /// Returns each time in the periods of a show's prices, with the time at which the new zone has the same clock.
@@ -113,7 +91,7 @@ async fn times_in_zone(app: &App, show: &Show, new: &DateDetails) -> Result<BTre
     Ok(times.filter_map(|ms| Some((ms, was.same_clock_in(&is, ms)?))).collect())
 }
 
-/// Rejects a new start in the past, where the ledger does not decide.
+/// Rejects a new start in the past, as the ledger would.
 pub fn check_start(app: &App, show: &Show, change: &ShowChange) -> Result<(), ApiError> {
     let (starts_ms, now_ms) = (change.date.details.starts_ms, app.now_ms());
     if show.status == ShowStatus::Published && starts_ms != show.details.starts_ms && starts_ms <= now_ms {

@@ -54,7 +54,7 @@ pub struct QuestionBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     at_door: Raw<'a>,
-    /// `true`: receipts print the answer as their customer. Only for a text of the order. Requires cluster version 10.
+    /// `true`: receipts print the answer as their customer. Only for a text of the order.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     on_receipt: Raw<'a>,

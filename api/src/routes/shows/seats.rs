@@ -28,7 +28,6 @@ use crate::app::App;
 use crate::extract::body::{BODY_BYTES_MAX, BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, precondition};
-use crate::versions;
 use crate::wire::error::{ApiError, FieldError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::json;
@@ -164,10 +163,9 @@ pub async fn place_seats(
     Ok(index)
 }
 
-/// Returns the command that adds segments. Below version 7 they lose their placement, and kept seats are rejected.
-fn addition(app: &App, show: ShowId, segments: Vec<PlannedSegment>) -> Command {
-    let has_maps = versions::has_seat_maps(app.cluster_version());
-    if segments.iter().any(|it| it.kept != 0 || (has_maps && it.placement != Placement::default())) {
+/// Returns the command that adds segments.
+fn addition(show: ShowId, segments: Vec<PlannedSegment>) -> Command {
+    if segments.iter().any(|it| it.kept != 0 || it.placement != Placement::default()) {
         return Command::AddPlannedSeats { show, segments };
     }
     Command::AddSeats { show, segments: segments.into_iter().map(|planned| planned.segment).collect() }
@@ -183,7 +181,7 @@ pub async fn add_seats(
     let (mut total, mut sent) = (Added::default(), 0);
     for segments in in_commands(segments, |planned| planned.segment.seats.len()) {
         let count = segments.len() as u32;
-        let decided = app.propose(caller.actor(), None, addition(app, show, segments)).await;
+        let decided = app.propose(caller.actor(), None, addition(show, segments)).await;
         let done = decided.and_then(|decided| {
             decided.map_err(|mut rejected| {
                 if let Refusal::InvalidSegment { at, .. } = &mut rejected.refusal {

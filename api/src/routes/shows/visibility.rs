@@ -9,7 +9,6 @@ use holdfast_raft::node::Consistency;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::session::Caller;
-use crate::versions;
 use crate::wire::error::{ApiError, refused};
 
 /// Returns a show, unless it is somebody else's draft.
@@ -61,14 +60,8 @@ pub fn as_seen_by(
     Ok(if is_told { ticket } else { Ticket { title, price_minor, ..ticket } })
 }
 
-/// Returns 409 if the state that was read has no shows yet.
-pub fn check_version<T>(seen: &Reading<T>) -> Result<(), ApiError> {
-    versions::require_shows(seen.version).map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))
-}
-
 /// Returns what was read about a show, or 404.
 pub fn found<T>(seen: Reading<Option<T>>) -> Result<Reading<T>, ApiError> {
-    check_version(&seen)?;
     let Reading { value, index, now_ms, time, extensions_max, version } = seen;
     let value = value.ok_or_else(|| ApiError::not_found("show_not_found").log_index(index))?;
     Ok(Reading { value, index, now_ms, time, extensions_max, version })

@@ -8,7 +8,6 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_intake::display;
 use holdfast_ledger::command::Service;
-use holdfast_ledger::entities::Order;
 use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::limits::{GUEST_ORDERS_MAX, ORDER_TICKETS_MAX};
 use holdfast_ledger::money::Currency;
@@ -20,7 +19,7 @@ use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use super::{Completion, code};
+use super::code;
 use crate::app::{App, Ledger};
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PathText, QueryOf, ReadQuery};
@@ -115,7 +114,6 @@ struct PassView<'a> {
 
 struct Pass {
     held: HeldTicket,
-    completion: Completion,
     calendar: CalendarKey,
     /// `None` for a loose ticket.
     organised_show: Option<ShowId>,
@@ -141,31 +139,29 @@ impl Pass {
     ) -> Result<Vec<Pass>, StoreError> {
         let (mut passes, mut shows) = (Vec::new(), LastShow::default());
         for id in ids {
-            let mut tickets = known.iter().flat_map(|order| order.tickets.iter().map(|held| (held, &order.row)));
-            if let Some((held, order)) = tickets.find(|(held, _)| held.code.ticket == *id) {
-                passes.push(Pass::read(state, &mut shows, held.clone(), order)?);
-            } else if let Some(held) = query::held_ticket(state, user, *id, state.meta().now_ms)?
-                && let Some(order) = query::order(state, held.code.order)?
-            {
-                passes.push(Pass::read(state, &mut shows, held, &order)?);
-            }
+            let mut tickets = known.iter().flat_map(|order| &order.tickets);
+            let held = match tickets.find(|held| held.code.ticket == *id) {
+                Some(held) => Some(held.clone()),
+                None => query::held_ticket(state, user, *id, state.meta().now_ms)?,
+            };
+            passes.extend(held.map(|held| Pass::read(state, &mut shows, held)).transpose()?);
         }
         passes.retain(|pass| pass.held.no_code().is_none());
         Ok(passes)
     }
 
-    fn read(state: &Ledger, shows: &mut LastShow, held: HeldTicket, order: &Order) -> Result<Pass, StoreError> {
+    fn read(state: &Ledger, shows: &mut LastShow, held: HeldTicket) -> Result<Pass, StoreError> {
         let Code { ticket, order: order_id, .. } = held.code;
         let organised_show = held.ticket.show.filter(|_| held.ticket.allocation.is_some());
         let calendar = match organised_show {
             Some(id) => CalendarKey::of_show(&id.to_string(), shows.required(state, id)?.version),
             None => CalendarKey::of_ticket(&order_id.to_string(), &ticket.to_string(), held.ticket.version),
         };
-        Ok(Pass { completion: Completion::read(state, order_id, order)?, held, calendar, organised_show })
+        Ok(Pass { held, calendar, organised_show })
     }
 
     fn view(&self, app: &App) -> PassView<'_> {
-        let Pass { held, completion, calendar, .. } = self;
+        let Pass { held, calendar, .. } = self;
         PassView {
             ticket_id: held.code.ticket,
             order_id: held.code.order,
@@ -175,7 +171,7 @@ impl Pass {
             seat: SeatView::new(&held.ticket),
             holder_name: held.questions.name.as_deref(),
             lacks_answers: held.questions.lacks_answers,
-            code: code(app, held.code).unwrap_or_else(|| completion.token(app, held)),
+            code: code(app, held.code),
             calendar,
         }
     }

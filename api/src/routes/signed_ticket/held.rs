@@ -28,7 +28,6 @@ use crate::model::held::{HeldState, HeldView, ResaleView};
 use crate::model::line_category::LineCategory;
 use crate::model::seat::SeatView;
 use crate::routes::orders::owned;
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -58,7 +57,6 @@ impl<'a> HeldView<'a> {
         let (Code { ticket, order, issue }, currency) = (held.code, held.ticket.currency);
         let has_code = held.no_code().is_none();
         let address = |kind| has_code.then(|| format!("/api/orders/{order}/tickets/{ticket}.{kind}"));
-        let too_early = (!versions::has_transfers(app.cluster_version())).then_some("version_too_low");
         HeldView {
             ticket_id: ticket,
             order_id: order,
@@ -80,7 +78,7 @@ impl<'a> HeldView<'a> {
             issue,
             admitted_at: held.admission.as_ref().map(|admission| rfc3339(admission.admitted_ms)),
             token: (has_code && is_signed).then(|| completion.token(app, held)),
-            code: (has_code && is_signed).then(|| code(app, held.code)).flatten(),
+            code: (has_code && is_signed).then(|| code(app, held.code)),
             qr: address("svg"),
             file: address("jws"),
             transfer_id: held.transfer,
@@ -91,8 +89,8 @@ impl<'a> HeldView<'a> {
                 ending: resale.ending.is_some(),
                 expires_at: rfc3339(resale.ends_ms),
             }),
-            cannot_send: too_early.or(held.cannot_send.map(|obstacle| obstacle.code())).map(Cow::from),
-            cannot_resell: too_early.or(held.resale_terms.err().map(|obstacle| obstacle.code())).map(Cow::from),
+            cannot_send: held.cannot_send.map(|obstacle| obstacle.code().into()),
+            cannot_resell: held.resale_terms.err().map(|obstacle| obstacle.code().into()),
             resale_price_max: held.resale_terms.ok().map(|terms| Price::new(terms.price_max_minor, currency)),
         }
     }

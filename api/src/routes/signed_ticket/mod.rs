@@ -38,7 +38,6 @@ use crate::app::{App, Ledger, ticket_code};
 use crate::extract::PathTexts;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
-use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
@@ -106,10 +105,9 @@ impl Completion {
     }
 }
 
-/// Returns the short form of a signed ticket, if all nodes of the cluster support it.
-pub fn code(app: &App, code: Code) -> Option<String> {
-    let is_known = versions::has_short_ticket_codes(app.cluster_version());
-    is_known.then(|| ticket_code::sign(&app.tokens.key(), &app.settings.issuer, code))
+/// Returns the short form of a signed ticket.
+pub fn code(app: &App, code: Code) -> String {
+    ticket_code::sign(&app.tokens.key(), &app.settings.issuer, code)
 }
 
 /// Returns whether the buyer has paid, even if money was refunded since.
@@ -158,12 +156,11 @@ pub fn respond_with_file(
     if let Some(obstacle) = held.no_code() {
         return Err(refused(&Refusal::of_ticket(ticket, obstacle), 0).log_index(index));
     }
-    let token = || order.completion.token(app, held);
     let attachment = format!("attachment; filename=\"ticket-{ticket}.jws\"");
     let (content_type, disposition, body) = match kind {
         #[cfg(not(madsim))]
-        "svg" => ("image/svg+xml", "inline".to_string(), svg(app, &code(app, held.code).unwrap_or_else(token))?),
-        "jws" => ("application/jose", attachment, token()),
+        "svg" => ("image/svg+xml", "inline".to_string(), svg(app, &code(app, held.code))?),
+        "jws" => ("application/jose", attachment, order.completion.token(app, held)),
         _ => return Err(ApiError::not_found("file_not_found")),
     };
     let disposition = HeaderValue::try_from(disposition).expect("an id is a header value");

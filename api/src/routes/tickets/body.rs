@@ -64,7 +64,7 @@ pub struct TicketBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     sells_after_start: Raw<'a>,
-    /// Default: `code`. It is fixed while a buyer has the ticket. `seller` requires cluster version 8.
+    /// Default: `code`. It is fixed while a buyer has the ticket.
     #[schema(value_type = Option<DeliveryName>)]
     delivery: Raw<'a>,
 }

@@ -7,7 +7,6 @@ use axum::response::Response;
 use futures_util::{StreamExt, stream};
 use holdfast_events::wire::convert;
 use holdfast_events::wire::types::TicketStatus;
-use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Permission, Ticket, Timing};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::BULK_TICKETS_MAX;
@@ -21,16 +20,14 @@ use serde_json::value::RawValue;
 use utoipa::{IntoParams, ToSchema};
 
 use super::body::{NewListing, TicketBody};
-use super::chargeable;
 use super::known::Wanted;
-use super::timing::{self, outdated_sale_end};
-use super::versioned::{self, Versioned};
+use super::timing::outdated_sale_end;
 use super::view::Views;
+use super::{chargeable, creation};
 use crate::app::{App, Ledger};
 use crate::extract::body::{BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, QueryOf, acting};
-use crate::model::payouts::DeliveryName;
 use crate::wire::error::{ApiError, FieldError, field_error};
 use crate::wire::fields::{FieldErrors, unknown_members};
 use crate::wire::headers::{json, marked};
@@ -156,7 +153,6 @@ fn listing_of(row: &RawValue) -> Result<NewListing, FieldErrors> {
 /// Returns the result that each ticket would have.
 async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<BulkResults, ApiError> {
     let seller = acting::workplace(app, caller, Permission::Shows, Consistency::Linearizable).await?;
-    let is_second = versioned::is_second(app).await?;
     let find = |state: &Ledger| -> Result<Vec<_>, StoreError> {
         let known = |listing: &NewListing| match &listing.new.external_id {
             Some(external_id) => query::ticket_by_external_id(state, seller, external_id),
@@ -185,7 +181,7 @@ async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<Bulk
         (Some((id, ticket)), _) => {
             let status = Some(convert::ticket_status(ticket.holding, ticket.withdrawn).0);
             let sale_ended = views.has_ended(&ticket).then_some(true);
-            let changes = Wanted::new(listing, &ticket, is_second).changes(&ticket);
+            let changes = Wanted::new(listing, &ticket).changes(&ticket);
             Line::Good { checked: true, id: Some(id), changes, status, sale_ended }
         }
     });
@@ -197,23 +193,6 @@ fn would_have_ended(views: &Views, listing: &NewListing) -> Option<bool> {
     views.would_have_ended(&listing.new.details, &timing).then_some(true)
 }
 
-/// Returns the request that creates all tickets at once.
-fn creation(good: &[NewListing]) -> Versioned {
-    let new = || good.iter().map(|listing| listing.new.clone());
-    let timings: Vec<Timing> = good.iter().map(|listing| listing.timing.applied(&Timing::default(), false)).collect();
-    let is_timed = timings.iter().any(|timing| *timing != Timing::default());
-    let asked: Vec<_> = good.iter().map(|listing| &listing.timing).collect();
-    let second = if good.iter().any(|listing| listing.delivery == Some(DeliveryName::Seller)) {
-        let tagged = |(it, timing): (&NewListing, Timing)| {
-            (it.new.clone(), timing, it.delivery.map(DeliveryName::fields).unwrap_or_default())
-        };
-        Some(Command::ListTaggedTickets(good.iter().zip(timings).map(tagged).collect()))
-    } else {
-        is_timed.then(|| Command::ListTickets(new().zip(timings).collect()))
-    };
-    Versioned { first: Command::CreateTickets(new().collect()), second, extra_identity: timing::identity(&asked) }
-}
-
 /// Creates the new tickets, and compares or updates the existing ones.
 async fn created(
     app: &App,
@@ -222,9 +201,7 @@ async fn created(
     good: Vec<NewListing>,
     is_update: bool,
 ) -> Result<BulkResults, ApiError> {
-    // The version is read first. Once the tickets are created, a missing leader must not fail the request.
-    let is_second = versioned::is_second(app).await?;
-    let done = creation(&good).once(app, caller, headers).await??;
+    let done = creation::many(app, caller, headers, &good).await?;
     let Reply::Tickets(results) = done.reply else { unreachable!("a bulk creation replies line by line") };
     let is_known = results.iter().any(|result| matches!(result, Ok((_, false))));
     let find = |state: &Ledger| -> Result<Vec<_>, StoreError> {
@@ -241,7 +218,7 @@ async fn created(
         }
         false => (vec![None; results.len()], done.decided_at),
     };
-    let update = Update { app, caller, views: Views::now(app).await, is_second, is_wanted: is_update };
+    let update = Update { app, caller, views: Views::now(app).await, is_wanted: is_update };
     let lines = good.into_iter().zip(results).zip(known).map(|((listing, result), known)| async move {
         match (result, known) {
             (Err(refusal), _) => (Line::Refused { errors: vec![field_error(&refusal)] }, 0),
@@ -266,8 +243,6 @@ struct Update<'a> {
     app: &'a App,
     caller: &'a Caller,
     views: Views,
-    /// The cluster is at version 2 or later.
-    is_second: bool,
     /// They are changed to match the request.
     is_wanted: bool,
 }
@@ -276,7 +251,7 @@ impl Update<'_> {
     /// Updates an existing ticket if the request asks for it. Returns the line's result, and the log index of the
     /// change.
     async fn line(&self, id: TicketId, listing: &NewListing, ticket: &Ticket) -> (Line, u64) {
-        let wanted = Wanted::new(listing, ticket, self.is_second);
+        let wanted = Wanted::new(listing, ticket);
         let changes = wanted.changes(ticket);
         let status = Some(convert::ticket_status(ticket.holding, ticket.withdrawn).0);
         let sale_ended = self.views.has_ended(ticket).then_some(true);
@@ -291,7 +266,7 @@ impl Update<'_> {
             return (Line::Refused { errors: vec![field_error] }, 0);
         }
         let sale_ended = self.views.would_have_ended(&wanted.details, &wanted.timing).then_some(true);
-        let command = wanted.command(id, ticket, self.is_second);
+        let command = wanted.command(id, ticket);
         match self.app.propose(self.caller.actor(), None, command).await {
             Ok(Ok(done)) => {
                 (Line::Created { id, created: false, changes, updated: Some(true), status, sale_ended }, done.index)

@@ -1,4 +1,4 @@
-//! Proposes an edit of a ticket. Since cluster version 2 its title, place and time can be corrected while a buyer has it.
+//! Proposes an edit of a ticket. Its title, place and time can be corrected while a buyer has it.
 
 use holdfast_ledger::command::{Edit, TicketEdit};
 use holdfast_ledger::entities::{Permission, Ticket};
@@ -6,12 +6,10 @@ use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 
-use super::timing::{self, outdated_sale_end};
-use super::versioned::Versioned;
+use super::timing::outdated_sale_end;
 use crate::app::{App, Done, Ledger};
+use crate::extract::idempotency;
 use crate::extract::session::Caller;
-use crate::extract::{change, idempotency};
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::FieldErrors;
 
@@ -24,20 +22,7 @@ pub async fn propose(app: &App, caller: &Caller, headers: &HeaderMap, edit: Tick
     if let Some((true, ticket)) = &seen.value {
         check_sale_end(&edit, ticket)?;
     }
-    let saved = seen.value.filter(|_| !versions::has_edits(seen.version));
-    let done = match saved {
-        Some((is_own, ticket)) => {
-            let (first, second) = (edit.plain(&ticket), edit.revision(&ticket).filter(|_| is_own));
-            Versioned { first, second, extra_identity: timing::identity(&[&edit.timing]) }
-                .once(app, caller, headers)
-                .await?
-        }
-        None => {
-            let command = change::command(app, caller, Edit::Ticket(edit)).await?;
-            idempotency::once(app, caller, headers, command).await?
-        }
-    };
-    Ok(done?)
+    Ok(idempotency::once(app, caller, headers, Edit::Ticket(edit).into_command()).await??)
 }
 
 /// Returns 400 if the edit moves the event to before the unchanged end of the sale.

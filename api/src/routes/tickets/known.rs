@@ -17,14 +17,10 @@ pub struct Wanted<'a> {
 }
 
 impl<'a> Wanted<'a> {
-    /// `is_second`: the cluster version is at least 2. Below that, no timing is stored, so none can differ.
-    pub fn new(listing: &'a NewListing, ticket: &Ticket, is_second: bool) -> Wanted<'a> {
+    pub fn new(listing: &'a NewListing, ticket: &Ticket) -> Wanted<'a> {
         let details = DetailsEdit::from(listing.new.details.clone()).applied(&ticket.details);
         let is_moved = details.venue != ticket.details.venue;
-        let timing = match is_second {
-            true => listing.timing.applied(&ticket.timing, is_moved),
-            false => ticket.timing.clone(),
-        };
+        let timing = listing.timing.applied(&ticket.timing, is_moved);
         Wanted { listing, details, timing }
     }
 
@@ -52,7 +48,7 @@ impl<'a> Wanted<'a> {
     }
 
     /// Returns the command that makes the ticket match the request.
-    pub fn command(self, id: TicketId, ticket: &Ticket, is_second: bool) -> Command {
+    pub fn command(self, id: TicketId, ticket: &Ticket) -> Command {
         let NewListing { new, timing, delivery } = self.listing.clone();
         let edit = TicketEdit {
             ticket: id,
@@ -63,6 +59,6 @@ impl<'a> Wanted<'a> {
             timing,
             tagged: delivery.map(DeliveryName::fields),
         };
-        edit.revision(ticket).filter(|_| is_second).unwrap_or_else(|| edit.plain(ticket))
+        edit.revision(ticket).unwrap_or_else(|| edit.plain(ticket))
     }
 }

@@ -3,6 +3,7 @@
 mod body;
 mod bulk;
 pub mod chargeable;
+mod creation;
 mod edit;
 mod known;
 mod list;
@@ -10,7 +11,6 @@ mod price;
 mod resale;
 mod seat;
 mod timing;
-mod versioned;
 mod view;
 
 use std::collections::BTreeMap;
@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Command, Edit, TicketEdit};
-use holdfast_ledger::entities::{Ticket, Timing};
+use holdfast_ledger::entities::Ticket;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Reply;
@@ -31,22 +31,19 @@ use http::{HeaderMap, StatusCode, header};
 use serde::de::IgnoredAny;
 use xxhash_rust::xxh3::xxh3_64;
 
-use self::body::{NewListing, TicketBody, TicketChange};
+use self::body::{TicketBody, TicketChange};
 use self::price::{BAD_PRICE, BAD_PRICE_EDIT, RelistBody};
 pub use self::price::{PriceRange, price_or_free};
-use self::versioned::Versioned;
 pub use self::view::Views;
 use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
-use crate::extract::{Fresh, PathText, QueryOf, ReadQuery, change, idempotency};
-use crate::model::payouts::DeliveryName;
+use crate::extract::{Fresh, PathText, QueryOf, ReadQuery, idempotency};
 use crate::model::tickets::TicketView;
-use crate::versions;
+use crate::wire::error::ApiError;
 use crate::wire::error::code_groups::{OUT_OF_STOCK, PRICES, UNTRANSFERABLE};
-use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, filled, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, NextPrice, Problem};
@@ -112,16 +109,7 @@ pub async fn create(
 ) -> Result<Response, ApiError> {
     let listing = body.parse_known::<TicketBody>()?.new_listing();
     let listing = listing.and_then(|listing| chargeable::new_listing(&app, listing));
-    let NewListing { new, timing: asked, delivery } = listing.map_err(FieldErrors::into_error)?;
-    let timing = asked.applied(&Timing::default(), false);
-    let second = match delivery {
-        Some(name @ DeliveryName::Seller) => {
-            Some(Command::ListTaggedTicket { new: new.clone().into(), timing, tagged: name.fields() })
-        }
-        _ => (timing != Timing::default()).then(|| Command::ListTicket { new: new.clone(), timing }),
-    };
-    let request = Versioned { first: Command::CreateTicket(new), second, extra_identity: timing::identity(&[&asked]) };
-    let done = request.once(&app, &caller, &headers).await??;
+    let done = creation::one(&app, &caller, &headers, listing.map_err(FieldErrors::into_error)?).await?;
     let Reply::Ticket { ticket, .. } = done.reply else { unreachable!("creating a ticket replies with its id") };
     Ok(located(respond_to_command(&app, &caller, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
 }
@@ -175,9 +163,6 @@ pub async fn relist(
     let price = body.parse_known::<RelistBody>()?.price(currency)?;
     let ticket = path_id(&id, "id")?;
     chargeable::new_price(&app, price, currency)?;
-    if !versioned::is_second(&app).await? {
-        return Err(refused(&versions::NO_RELISTING, 0));
-    }
     let command = Command::RelistTicket { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     respond_to_command(&app, &caller, StatusCode::OK, &done).await
@@ -216,7 +201,7 @@ pub async fn schedule_price(
     let ticket = path_id(&id, "id")?;
     chargeable::new_price(&app, price, currency)?;
     let command = match members.is_empty() {
-        true => change::command(&app, &caller, Edit::NextPrice(ticket)).await?,
+        true => Edit::NextPrice(ticket).into_command(),
         false => Command::SchedulePrice { ticket, price },
     };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
@@ -228,7 +213,7 @@ pub async fn schedule_price(
 #[serde(rename_all = "camelCase")]
 pub struct WithdrawQuery {
     /// `true`: also keeps back a sold seat of an organised show. Its ticket stays valid, and the seat does not go on sale
-    /// after an exchange or a refund. Below cluster version 9 it is ignored.
+    /// after an exchange or a refund.
     even_if_sold: Option<bool>,
 }
 
@@ -247,7 +232,7 @@ pub async fn withdraw(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let ticket = path_id(&id, "id")?;
-    let command = match query.even_if_sold == Some(true) && versions::has_sold_seats(app.cluster_version()) {
+    let command = match query.even_if_sold == Some(true) {
         true => Command::KeepSeat { ticket, tagged: Default::default() },
         false => Command::WithdrawTicket { ticket },
     };

@@ -1,4 +1,4 @@
-//! Resale: a payer lists their ticket as a new one, which others order like any ticket. Requires cluster version 6.
+//! Resale: a payer lists their ticket as a new one, which others order like any ticket.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -5,7 +5,6 @@ use holdfast_intake::moment::{self, Zone};
 use holdfast_intake::{ParseError, yes_no};
 use holdfast_ledger::command::TimingEdit;
 use holdfast_ledger::entities::{TicketDetails, Timing};
-use holdfast_ledger::storage::codec;
 
 use crate::wire::error::FieldError;
 use crate::wire::fields::{self, FieldErrors, Raw};
@@ -59,14 +58,6 @@ impl TimeMembers<'_> {
     fn zone_of_venue(&self) -> Option<Zone> {
         Zone::of_venue(&fields::text(self.venue)?)
     }
-}
-
-/// Returns the part of a request's identity that describes the timing. Empty without any timing. Idempotency keys are
-/// compared with it.
-pub fn identity(timings: &[&TimingEdit]) -> Vec<u8> {
-    let given: Vec<_> = timings.iter().map(|timing| (&timing.zone, timing.sells_after_start)).collect();
-    let is_given = given.iter().any(|(zone, sells_after_start)| zone.is_some() || sells_after_start.is_some());
-    if is_given { codec::encode(&given).to_vec() } else { Vec::new() }
 }
 
 /// Reports an error if the event is moved to before the unchanged end of its sale, which was no later than the old

@@ -6,7 +6,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::{TicketId, UserId};
-use holdfast_ledger::version::{FIRST, Version};
+use holdfast_ledger::version::{SERVED_MIN, Version};
 use holdfast_raft::node::Consistency;
 
 use crate::app::clock::ReadTime;
@@ -15,7 +15,6 @@ use crate::extract::session::Caller;
 use crate::model::days::DaysView;
 use crate::model::payouts::DeliveryName;
 use crate::model::tickets::TicketView;
-use crate::versions;
 
 /// Makes views of the tickets of one state.
 #[derive(Clone, Copy)]
@@ -43,7 +42,7 @@ impl Views {
         let version = |state: &Ledger| Ok(state.meta().version);
         let seen = app.read(Consistency::Stale, version).await;
         // This read fails only if the node has stopped, and then the response does not matter.
-        seen.map_or(Views::new(FIRST, 0), |seen| Views::new(seen.value, seen.now_ms))
+        seen.map_or(Views::new(SERVED_MIN, 0), |seen| Views::new(seen.value, seen.now_ms))
     }
 
     pub fn of<'a>(&self, id: TicketId, ticket: &'a Ticket) -> TicketView<'a> {
@@ -64,7 +63,7 @@ impl Views {
     /// Returns whether the sale of a new ticket with these details would have ended already. The rule is that of
     /// [`Ticket::sale_ends_ms`].
     pub fn would_have_ended(&self, details: &TicketDetails, timing: &Timing) -> bool {
-        let at_start = versions::has_ticket_timing(self.version) && !timing.sells_after_start;
+        let at_start = !timing.sells_after_start;
         self.has_passed(details.sale_ends_ms.or(details.starts_ms.filter(|_| at_start)))
     }
 

@@ -1,4 +1,4 @@
-//! Transfers: a holder gives tickets to the first user who presents a link. Requires cluster version 6.
+//! Transfers: a holder gives tickets to the first user who presents a link.
 
 mod view;
 

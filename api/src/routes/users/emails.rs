@@ -29,7 +29,7 @@ pub async fn show(State(app): State<App>, caller: Caller, Fresh(freshness): Fres
 }
 
 /// `PUT /api/users/me/emails`: sets the caller's email preferences. Turning off the daily summary sends the pending one
-/// immediately. Requires cluster version 6.
+/// immediately.
 #[utoipa::path(
     put, path = "/api/users/me/emails", tag = "users", security(("session" = [])), params(IdempotencyParam),
     request_body = ChoicesView, responses((status = 200, description = "The preferences", body = ChoicesView))

@@ -11,6 +11,7 @@ use holdfast_ledger::id::{Id, OrderId, UserId};
 use holdfast_ledger::limits::LINKED_ORDERS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::is_raised;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -26,7 +27,6 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::{self, Identity};
 use crate::extract::{language, precondition};
-use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{Members, Raw};
 use crate::wire::shapes::IfMatchParam;
@@ -60,7 +60,7 @@ pub struct Reach {
 impl Reach {
     /// Returns what the link in an email to a guest opens.
     pub fn of(state: &Ledger, guest: UserId, subject: &Subject) -> Result<Reach, StoreError> {
-        if !versions::has_order_links(state.meta().version) {
+        if !is_raised(state.meta().version) {
             return Ok(Reach { orders: None, proves: false });
         }
         let orders = match subject {
@@ -95,9 +95,8 @@ fn mailbox(user: UserId, email: &str) -> String {
 
 /// Returns the URL for an email to a guest at this address.
 pub fn guest_link(app: &App, user: UserId, email: &str, reach: Reach) -> String {
-    // The guest may join another, who wrote the address in another case. Older nodes compare it as it was written.
-    let is_folded = versions::has_guest_addresses(app.cluster_version());
-    let mailbox = if is_folded { mailbox(user, &email.to_lowercase()) } else { mailbox(user, email) };
+    // The guest may join another, who wrote the address in another case.
+    let mailbox = mailbox(user, &email.to_lowercase());
     // A node that does not know `orders` must reject the link, or it would open all of them.
     let purpose = if reach.orders.is_some() { Purpose::Orders } else { Purpose::Guest };
     let (link, now_s) = (GuestLink { sub: user, mailbox, reach }, app.now_s());
@@ -173,7 +172,7 @@ pub async fn open(
         }
         let orders = match &link.reach.orders {
             Some(orders) => orders.clone(),
-            None if is_fresh || !versions::has_order_links(state.meta().version) => {
+            None if is_fresh || !is_raised(state.meta().version) => {
                 return Ok(Some((user, email, None)));
             }
             None => orders_when_signed(state, user, &email, signed_s)?,
@@ -182,7 +181,7 @@ pub async fn open(
         Ok(Some((user, email, Some(orders))))
     };
     let (user, email, orders) = app.read(Consistency::Linearizable, find).await?.value.ok_or_else(bad_link)?;
-    let (agent, nobody) = (agent::label(&headers), Actor::Anonymous.in_language(language::of_request(&app, &headers)));
+    let (agent, nobody) = (agent::label(&headers), Actor::Anonymous.in_language(language::of_request(&headers)));
     let (actor, command, proved) = match orders {
         None => (nobody, Command::ResumeGuest { user, email: email.clone(), agent }, email),
         Some(orders) => {

@@ -1,5 +1,5 @@
 //! The orders that guests have placed with an address: an email with a link to them, and their move into the address's
-//! account. Requires cluster version 7.
+//! account.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -24,7 +24,7 @@ use crate::model::users::GuestOrdersView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw};
 use crate::wire::headers::{json, no_content};
-use crate::wire::shapes::{IfMatchParam, Problem};
+use crate::wire::shapes::IfMatchParam;
 
 /// Returns the newest guest who has purchases under one of these forms of an address.
 pub(super) fn guest_at(state: &Ledger, forms: &[String]) -> Result<Option<UserId>, StoreError> {
@@ -57,7 +57,6 @@ impl Members for LostTickets<'_> {}
     post, path = "/api/users/find-tickets", tag = "users", params(IfMatchParam), request_body = LostTickets,
     responses(
         (status = 202, description = "An email is queued if the address has guest orders or an account"),
-        (status = 409, description = "An operator has to raise the cluster's version first", body = Problem),
     )
 )]
 pub async fn find(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
@@ -102,7 +101,6 @@ pub async fn show(State(app): State<App>, caller: Caller, Fresh(freshness): Fres
     post, path = "/api/users/me/guest-orders", tag = "users", security(("session" = [])), params(IfMatchParam),
     responses(
         (status = 204, description = "The orders have moved, if there were any"),
-        (status = 409, description = "An operator has to raise the cluster's version first", body = Problem),
     )
 )]
 pub async fn collect(State(app): State<App>, caller: Caller, headers: HeaderMap) -> Result<Response, ApiError> {

@@ -1,4 +1,4 @@
-//! Guests: buyers without a password. Requires cluster version 6.
+//! Guests: buyers without a password.
 //!
 //! A guest locks first, and gives an email address when they pay. It is only a contact address. Only a session that has
 //! proved it by an [emailed link](super::guest_links) can turn the guest into an account.
@@ -16,24 +16,22 @@ use utoipa::ToSchema;
 
 use super::account::account_of;
 use super::agent;
-use super::credentials::{check_older_forms, email_refused, new_password};
+use super::credentials::{check_older_forms, new_password};
 use super::retry::start_session;
 use super::sign_in::{UserView, signed_in};
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
-use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, Members, Raw};
-use crate::wire::shapes::{IfMatchParam, Problem};
+use crate::wire::shapes::IfMatchParam;
 
 /// Returns the address that was sent with a payment or a transfer, if the caller is a guest. An account's tickets
 /// go to the account's own address.
 ///
 /// It is ignored unless `is_open` finds the order or the transfer that the request is about, and finds it open to the
-/// caller. Otherwise the request is about to be rejected, or is a retry. A cluster below version 8 stores it here, for
-/// all that the guest has.
+/// caller. Otherwise the request is about to be rejected, or is a retry.
 pub async fn given_address(
     app: &App,
     caller: &Caller,
@@ -49,11 +47,7 @@ pub async fn given_address(
     if user.guest.is_none() || !(is_open_here || app.read(Consistency::Linearizable, &is_open).await?.value) {
         return Ok(None);
     }
-    if versions::has_order_addresses(app.cluster_version()) {
-        return Ok(Some(email));
-    }
-    app.propose(caller.actor(), None, Command::SetGuestEmail { email }).await?.map_err(email_refused)?;
-    Ok(None)
+    Ok(Some(email))
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -71,7 +65,6 @@ impl Members for NewGuest {}
     post, path = "/api/users/guest", tag = "users", params(IfMatchParam), request_body = Option<NewGuest>,
     responses(
         (status = 201, description = "The guest, whose `email` is empty", body = UserView),
-        (status = 409, description = "An operator has to raise the cluster's version first", body = Problem),
     )
 )]
 pub async fn begin(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {

@@ -22,9 +22,8 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::{Caller, api_key};
 use crate::extract::{PathText, api_version, precondition};
 use crate::model::users::{KeyView, VersionName};
-use crate::versions;
 use crate::wire::choices;
-use crate::wire::error::{ApiError, refused};
+use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{IfMatchParam, Problem};
@@ -83,22 +82,17 @@ impl NewKey<'_> {
     }
 }
 
-/// `GET /api/users/me/keys`: returns the caller's API keys, oldest first, without their tokens. Returns 409 at cluster
-/// version 1, which has no API keys.
+/// `GET /api/users/me/keys`: returns the caller's API keys, oldest first, without their tokens.
 #[utoipa::path(
     get, path = "/api/users/me/keys", tag = "users", security(("session" = [])),
     responses(
         (status = 200, description = "The API keys", body = Vec<KeyView>),
-        (status = 409, description = "An operator has to raise the cluster's version first", body = Problem),
     )
 )]
 pub async fn list(State(app): State<App>, caller: Caller) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;
-    let find = |state: &Ledger| Ok((state.meta().version, query::api_keys_of_user(state, user)?));
-    let seen = app.read(Consistency::Linearizable, find).await?;
-    let (version, keys) = seen.value;
-    versions::require_api_keys(version).map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))?;
-    let views: Vec<_> = keys.iter().map(|(id, key)| KeyView::new(*id, key, None)).collect();
+    let seen = app.read(Consistency::Linearizable, |state| query::api_keys_of_user(state, user)).await?;
+    let views: Vec<_> = seen.value.iter().map(|(id, key)| KeyView::new(*id, key, None)).collect();
     Ok(json(StatusCode::OK, &views, seen.index))
 }
 
@@ -124,7 +118,7 @@ pub async fn create(
         check_password(&app, &caller, password).await?;
     }
     let user = caller.signed_in.user;
-    let (token, token_hash) = api_key::new_token(user, app.cluster_version());
+    let (token, token_hash) = api_key::new_token(user);
     let command = Command::CreateApiKey { name: name.clone(), scopes, token_hash: token_hash.into() };
     let done = precondition::propose(&app, &caller, &headers, command).await??;
     let Reply::ApiKey { key: id } = done.reply else { unreachable!("creating a key replies with its id") };

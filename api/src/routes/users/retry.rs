@@ -17,7 +17,7 @@ type Proposed = Result<Result<Done, RefusedCommand>, ApiError>;
 
 /// Proposes a command that starts a session, and retries it once if its outcome is unknown.
 pub(super) async fn start_session(app: &App, headers: &HeaderMap, command: Command) -> Proposed {
-    start_session_as(app, Actor::Anonymous.in_language(language::of_request(app, headers)), command).await
+    start_session_as(app, Actor::Anonymous.in_language(language::of_request(headers)), command).await
 }
 
 /// Like [`start_session`], for a command that may continue the caller's session instead.

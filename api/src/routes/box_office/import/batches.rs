@@ -48,8 +48,8 @@ fn orders(mut tickets: Vec<NewTicket>) -> Vec<ImportedOrder> {
     orders
 }
 
-/// Returns the commands for one date. `file` is `None` in a cluster that does not record it.
-pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: Option<ImportFile>) -> Vec<Batch> {
+/// Returns the commands for one date.
+pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: ImportFile) -> Vec<Batch> {
     let batch = |import: Import, tagged: ImportFields| Batch {
         size: size(&import) + tagged.barcodes.as_ref().map_or(0, Vec::len),
         emails: import.orders.iter().filter(|order| import.notify && order.email.is_some()).count(),
@@ -57,8 +57,9 @@ pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: Option<ImportF
     };
     let barcodes = std::mem::take(&mut changes.barcodes);
     let late = barcodes.chunks(BATCH_TICKETS).map(|some| ImportFields { file: None, barcodes: Some(some.to_vec()) });
-    let imports =
-        imports(changes, notify).into_iter().map(|import| batch(import, ImportFields { file, barcodes: None }));
+    let imports = imports(changes, notify)
+        .into_iter()
+        .map(|import| batch(import, ImportFields { file: Some(file), barcodes: None }));
     late.map(|tagged| batch(Import::default(), tagged)).chain(imports).collect()
 }
 

@@ -75,7 +75,7 @@ pub struct ImportBody<'a> {
     #[schema(value_type = Option<String>)]
     source: Raw<'a>,
     /// `true`: voids the tickets that this same file has created, without emails, so that they can be imported again.
-    /// Those that were admitted, exchanged, sent on or refunded stay. Needs the right to refund, and cluster version 10.
+    /// Those that were admitted, exchanged, sent on or refunded stay. Needs the right to refund.
     #[schema(value_type = Option<bool>)]
     undo: Raw<'a>,
     /// `true`: the buyers of the new orders get their tickets by email. The dates must be published.

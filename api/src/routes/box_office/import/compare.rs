@@ -16,7 +16,6 @@ use holdfast_raft::node::Consistency;
 use super::places::Places;
 use super::remarks::{Remark, Remarks};
 use crate::app::{App, Ledger};
-use crate::versions;
 use crate::wire::error::ApiError;
 
 /// The tickets that one read compares. Entries are applied between two reads.
@@ -181,7 +180,7 @@ pub async fn compare(
     }
     let doubles = would_double(app, id, file, &tickets).await?;
     let mut changes = Changes { warnings, doubles, ..sums(&tickets) };
-    let new = sort_out(&mut changes, tickets, versions::has_import_files(app.cluster_version()));
+    let new = sort_out(&mut changes, tickets);
     let voided: Vec<TicketId> = changes.voided.keys().copied().collect();
     for some in voided.chunks(READ_TICKETS) {
         let read = |state: &Ledger| some.iter().map(|id| query::ticket(state, *id)).collect::<Result<Vec<_>, _>>();
@@ -223,7 +222,7 @@ fn sums(tickets: &[Compared]) -> Changes {
 }
 
 /// Counts the known tickets and finds the cancelled ones. Returns the new ones.
-fn sort_out(changes: &mut Changes, tickets: Vec<Compared>, adds_barcodes: bool) -> Vec<Compared> {
+fn sort_out(changes: &mut Changes, tickets: Vec<Compared>) -> Vec<Compared> {
     let (mut new, mut lines) = (Vec::new(), HashMap::new());
     for ticket in tickets {
         let (sale, earlier) = (&ticket.sale, lines.get(&ticket.key).copied());
@@ -239,7 +238,7 @@ fn sort_out(changes: &mut Changes, tickets: Vec<Compared>, adds_barcodes: bool) 
             (None, Some(known)) if sale.is_left_out => {
                 changes.remarks.left_out_lines.extend(known.ticket.held.is_some().then_some(sale.line));
             }
-            (None, Some(known)) => count_known(changes, &ticket, known, adds_barcodes),
+            (None, Some(known)) => count_known(changes, &ticket, known),
             (None, None) if sale.is_valid() => new.push(ticket),
             (None, None) => changes.remarks.add_if(sale.is_left_out && sale.is_add_on, Remark::AddOn, sale.line),
         }
@@ -247,7 +246,7 @@ fn sort_out(changes: &mut Changes, tickets: Vec<Compared>, adds_barcodes: bool) 
     new
 }
 
-fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known, adds_barcodes: bool) {
+fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known) {
     let (sale, held) = (&ticket.sale, known.ticket.held);
     if let Some(before) = &known.other_buyer {
         changes.remarks.add_other_buyer(sale.line, &sale.name, before);
@@ -268,11 +267,10 @@ fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known, adds_bar
     let [has_other_price, has_other_email] = ticket.corrected;
     changes.remarks.add_if(is_same_buyer && has_other_price, Remark::OtherPrice, sale.line);
     changes.remarks.add_if(is_same_buyer && has_other_email, Remark::OtherEmail, sale.line);
-    if known.gets_barcode && adds_barcodes {
+    if known.gets_barcode {
         changes.barcodes.push(LateBarcode { known: known.key, barcode: ticket.key });
     } else if sale.barcode.is_some() && known.key != ticket.key {
-        let remark = if known.gets_barcode { Remark::BarcodeNeedsVersion } else { Remark::BarcodeNotAdded };
-        changes.remarks.add_if(held.is_some(), remark, sale.line);
+        changes.remarks.add_if(held.is_some(), Remark::BarcodeNotAdded, sale.line);
         changes.lines_without_barcodes.push(sale.line);
     }
 }

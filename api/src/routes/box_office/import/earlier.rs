@@ -1,4 +1,4 @@
-//! The files that a date has tickets of. They are recorded from cluster version 10.
+//! The files that a date has tickets of.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -47,7 +47,7 @@ async fn read(app: &App, show: ShowId, file: ImportFile) -> Result<Option<(u64, 
 }
 
 /// `GET /api/shows/:id/imports`: returns the imports that have created tickets of a show and were not undone, the
-/// newest first. For staff who may issue. It has those from cluster version 10 on.
+/// newest first. For staff who may issue. Imports from before cluster version 10 were not recorded.
 #[utoipa::path(
     get, path = "/api/shows/{id}/imports", tag = "box office", security(("session" = [])),
     responses((status = 200, description = "The imports", body = Vec<EarlierImport>))

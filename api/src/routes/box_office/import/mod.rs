@@ -1,4 +1,4 @@
-//! Tickets that were sold elsewhere, from a file. Requires cluster version 9.
+//! Tickets that were sold elsewhere, from a file.
 //!
 //! Each request checks the whole file against the production, and then issues a bounded part of what is missing. The
 //! ledger knows each imported ticket, so a client repeats the same request, on any node, until nothing is left.
@@ -38,8 +38,7 @@ use crate::extract::{Limited, PathText, QueryOf, address_quota, precondition};
 use crate::model::imports::{ImportProgress, ImportSums, ImportedDate, ImportedLine};
 use crate::routes::shows::plan::faults;
 use crate::routes::shows::plan::source::PLAN_BODY_BYTES_MAX;
-use crate::versions;
-use crate::wire::error::{ApiError, refused};
+use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 use crate::wire::shapes::{IfMatchParam, Problem};
@@ -68,7 +67,7 @@ pub struct ImportQuery {
 /// of its production that the list names. Their barcodes admit at the door. A repeated file adds only what is new, and
 /// voids what it has cancelled. A file with an error changes nothing. One request handles up to 10,000 tickets: repeat it
 /// while `left` is above 0. With `undo`, it takes the file's tickets back in the same way. With `expectedTickets` or
-/// `sampleBarcode`, it imports nothing unless they fit. For the show's staff. Requires cluster version 9.
+/// `sampleBarcode`, it imports nothing unless they fit. For the show's staff.
 #[utoipa::path(
     post, path = "/api/shows/{id}/issue/file", tag = "box office", security(("session" = [])),
     params(ImportQuery, IfMatchParam), request_body = ImportBody,
@@ -91,8 +90,6 @@ pub async fn import_sales(
     let permission = if request.is_undo { Permission::Refunds } else { Permission::Issue };
     let show = permitted(&app, &caller, id, permission).await?;
     precondition::check_untagged(&headers)?;
-    let require = if request.is_undo { versions::require_import_files } else { versions::require_imports };
-    require(app.cluster_version()).map_err(|refusal| refused(&refusal, 0))?;
     limited.bulk_rows(&app, &caller, 0).await?;
     let (dates, run, index) = dates::read_run(&app, id, show).await?;
     let (mut progress, mut step) = if request.is_undo {
@@ -179,7 +176,6 @@ async fn plan(
 
     let columns = list.columns.into_iter().map(|(field, header)| (field.name().to_string(), header)).collect();
     let progress = ImportProgress { columns, proof, ..describe(&all, list.notes, list.warnings, is_check) };
-    let file = versions::has_import_files(app.cluster_version()).then_some(file);
     let changes: Vec<_> = all.into_iter().filter(|_| !is_check).map(|(id, _, changes)| (id, changes)).collect();
     let commands =
         move || changes.into_iter().flat_map(|(id, changes)| batches::of(id, changes, notify, file)).collect();

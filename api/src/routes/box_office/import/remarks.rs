@@ -12,7 +12,6 @@ pub enum Remark {
     KeepsSeat,
     OtherEmail,
     OtherPrice,
-    BarcodeNeedsVersion,
     BarcodeNotAdded,
 }
 
@@ -31,9 +30,6 @@ impl Remark {
             Remark::OtherPrice => format!(
                 "The ticket of line {line} was imported with another price, and keeps that. It admits all the same, and the \
                  price only limits what you can refund"
-            ),
-            Remark::BarcodeNeedsVersion => format!(
-                "Tickets that were imported without a barcode, as that of line {line}, can get it from cluster version 10"
             ),
             Remark::BarcodeNotAdded => {
                 format!(

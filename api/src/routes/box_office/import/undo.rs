@@ -1,4 +1,4 @@
-//! Finds the tickets that a file has created, to take them back. Requires cluster version 10.
+//! Finds the tickets that a file has created, to take them back.
 //!
 //! The ledger lists them by the file's digest. So the file is not read, and the choices of its import do not matter.
 

@@ -36,7 +36,6 @@ use crate::extract::{Limited, PathText, QueryOf, precondition};
 use crate::model::plans::{CategorySeats, PreviewSegment, Progress, RowSeats};
 use crate::routes::organisers::views::organiser_locale;
 use crate::routes::tickets::chargeable;
-use crate::versions;
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -79,22 +78,16 @@ pub async fn import(
     precondition::check_untagged(&headers)?;
     limited.bulk_rows(&app, &caller, 0).await?;
     let mut target = ShowStock::read(&app, id, &show).await?;
-    let (has_maps, mut source) = (versions::has_seat_maps(app.cluster_version()), None);
-    let mut plan = match request.source {
+    let mut source = None;
+    let plan = match request.source {
         Source::File(file) => app.file_workers.run(user, move || file.read(show.currency)).await??,
         Source::Show(other) => {
             let mut theirs = ShowStock::read(&app, other, &own_show(&app, &caller, other).await?).await?;
-            if has_maps {
-                theirs.mark_kept(&app, other).await?;
-                source = Some(other);
-            }
+            theirs.mark_kept(&app, other).await?;
+            source = Some(other);
             target.adopt(theirs, request.is_other_event)?
         }
     };
-    if !has_maps && plan.segments.iter().any(|segment| segment.has_points()) {
-        plan.segments.iter_mut().for_each(|segment| segment.points.clear());
-        plan.notes.push("Positions are stored from version 7 of the cluster on. Import the plan again then".into());
-    }
     if !is_check && !request.confirm_numbering {
         check(&plan.questions, None)?;
     }
