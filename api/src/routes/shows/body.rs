@@ -103,8 +103,8 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     sale_starts_at: Raw<'a>,
-    /// `true`: a sale that has not begun, and starts within two days of the show, moves with a new start, unless
-    /// `saleStartsAt` is sent too. Other dates keep their sales.
+    /// A sale that has not begun, and starts within two days of the show, moves with a new start, unless this is `false`
+    /// or `saleStartsAt` is sent too. Other dates keep their sales.
     #[schema(value_type = Option<bool>)]
     sale_follows_start: Raw<'a>,
     /// Without it, the sale ends when the show starts. A show of several days gets its `endsAt`, and the sale follows that.
@@ -204,7 +204,8 @@ impl ShowBody<'_> {
                 *ms = end_ms;
             }
         }
-        let follows = errors.flag(self.sale_follows_start, "saleFollowsStart") && self.sale_starts_at.is_none();
+        let may_follow = self.sale_follows_start.is_none() || errors.flag(self.sale_follows_start, "saleFollowsStart");
+        let follows = may_follow && self.sale_starts_at.is_none();
         let moved_sale_ms = following_sale_ms(show, date.details.starts_ms, now_ms).filter(|_| follows);
         date.details.sale_starts_ms = moved_sale_ms.or(date.details.sale_starts_ms);
         let rate = self.tax_rate.map(|_| tax_rate(filled(self.tax_rate), &mut errors).unwrap_or_default());

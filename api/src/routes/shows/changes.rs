@@ -68,7 +68,7 @@ pub struct MoveBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
-    /// `true`: a sale that has not begun, and starts within two days of the show, moves with a new start.
+    /// A sale that has not begun, and starts within two days of the show, moves with a new start, unless this is `false`.
     #[schema(value_type = Option<bool>)]
     sale_follows_start: Raw<'a>,
     #[schema(value_type = Option<Time>)]

@@ -183,16 +183,16 @@ async fn selling_from(organiser: &Client, members: Value) -> Show {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_late_sale_follows_the_start_only_on_request() {
+async fn a_late_sale_follows_the_start_by_default() {
     const LATE: &str = "2099-06-25T02:10:00.000Z";
     const EARLY: &str = "2099-06-25T02:09:00.000Z";
     let organiser = Client::new().await;
-    let follow = |starts: &str| json!({"startsAt": starts, "saleFollowsStart": true});
+    let follow = |starts: &str| json!({"startsAt": starts});
     for (sale, method, path, change, expected) in [
         (LATE, "POST", "/move", follow(LATER), json!("2099-07-02T02:10:00.000Z")),
         (LATE, "PATCH", "", follow("2099-06-20T02:10:00Z"), json!("2099-06-18T02:10:00.000Z")),
         (EARLY, "POST", "/move", follow(LATER), json!(EARLY)),
-        (LATE, "POST", "/move", json!({"startsAt": LATER}), json!(LATE)),
+        (LATE, "POST", "/move", json!({"startsAt": LATER, "saleFollowsStart": false}), json!(LATE)),
         (LATE, "PATCH", "", json!({"startsAt": LATER, "saleFollowsStart": false}), json!(LATE)),
         (LATE, "PATCH", "", json!({"startsAt": LATER, "saleFollowsStart": true, "saleStartsAt": LATE}), json!(LATE)),
         (LATE, "PATCH", "", json!({"startsAt": LATER, "saleFollowsStart": true, "saleStartsAt": null}), Value::Null),
