@@ -34,8 +34,6 @@ export function cardForm(form) {
     return;
   }
   const { card, amount, currency, methods = "card" } = form.dataset;
-  // Below cluster version 9, the payments service may be one that takes no confirmation token.
-  const confirms = "confirms" in form.dataset;
   const provider = Stripe(card, { locale: stripeLocale() });
   const elements = provider.elements({
     mode: "payment",
@@ -43,7 +41,6 @@ export function cardForm(form) {
     currency,
     allowedPaymentMethodTypes: methods.split(" "),
     appearance: { theme: matchMedia("(prefers-color-scheme: dark)").matches ? "night" : "stripe" },
-    ...(confirms ? {} : { captureMethod: "manual", paymentMethodCreation: "manual" }),
   });
   const field = elements.create("payment");
   field.mount(place);
@@ -60,9 +57,9 @@ export function cardForm(form) {
     try {
       const { error: unfit } = await elements.submit();
       if (unfit) return tell(unfit.message);
-      const made = await (confirms ? provider.createConfirmationToken({ elements }) : provider.createPaymentMethod({ elements }));
+      const made = await provider.createConfirmationToken({ elements });
       if (made.error) return tell(made.error.message);
-      token.value = (made.confirmationToken ?? made.paymentMethod).id;
+      token.value = made.confirmationToken.id;
     } catch {
       return tell(t("order-payment-provider-does-not"));
     }

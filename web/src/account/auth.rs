@@ -12,7 +12,6 @@ use serde_json::json;
 
 use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
-use crate::shop::shows::old_links;
 use crate::shop::sign::{Origin, PendingAction, SignPage};
 use crate::shop::tickets;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -120,7 +119,6 @@ async fn carry_out(
     let made = match origin {
         Origin::Ticket(id) => tickets::lock(visit.clone(), id, button).await,
         Origin::Line(id) => tickets::join(visit.clone(), Path(id), button).await,
-        Origin::Event { name, start } => old_links::hold(visit.clone(), Path((name, start)), button).await,
     };
     let mut response = made.into_response();
     response.extensions_mut().insert(visit);

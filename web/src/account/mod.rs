@@ -38,7 +38,7 @@ pub fn routes() -> PageRoutes {
         .form("/account", "/sessions/revoke", Load::Exempt, settings::revoke_all)
         .form("/account", "/sessions/{id}/revoke", Load::Exempt, settings::revoke)
         .form("/account", "/keys", Load::Exempt, settings::create_key)
-        .form("/account", "/keys/{id}/version", Load::Exempt, settings::pin_key)
+        .form("/account", "/keys/{id}/version", Load::Exempt, settings::unpin_key)
         .form("/account", "/keys/{id}/revoke", Load::Exempt, settings::revoke_key)
         .form("/account", "/erase", Load::Exempt, settings::erase)
         .page("/unsubscribe", Load::Exempt, unsubscribe::show)

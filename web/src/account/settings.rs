@@ -59,8 +59,7 @@ struct AccountPage {
     /// The visitor has listed tickets, which outlive the account.
     is_seller: bool,
     sessions: Vec<Session>,
-    /// `None`: the cluster version has no API keys yet.
-    keys: Option<Vec<Key>>,
+    keys: Vec<Key>,
     /// The key that was just created, with its token.
     new_key: Option<Key>,
     scopes: [(&'static str, &'static str); 3],
@@ -99,7 +98,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         Some("done=password") => t!("account-password-changed-other-devices"),
         Some("done=verification") => t!("account-link-on-way-address"),
         Some("done=session") => t!("account-device-signed-out"),
-        Some("done=version") => t!("account-key-version-saved"),
+        Some("done=version") => t!("account-key-unpinned"),
         Some("done=key") => t!("account-api-key-revoked-programs"),
         _ => "",
     };
@@ -115,11 +114,7 @@ async fn found(
     visit.signed_in()?;
     let me = visit.api.get("/api/users/me").json().await?;
     let sessions = visit.api.get("/api/users/me/sessions").json().await?;
-    let keys = match visit.api.get("/api/users/me/keys").json().await {
-        Ok(keys) => Some(keys),
-        Err(error) if error.code() == "version_too_low" => None,
-        Err(error) => return Err(error),
-    };
+    let keys = visit.api.get("/api/users/me/keys").json().await?;
     let listed: Vec<IgnoredAny> = visit.api.get("/api/tickets?seller=me&limit=1").uncounted().json().await?;
     Ok(AccountPage {
         chrome: Chrome::new(visit, "account"),
@@ -214,8 +209,8 @@ pub async fn create_key(visit: Visit, form: Form) -> Result<Response, PageError>
     }
 }
 
-/// `POST /account/keys/{id}/version`
-pub async fn pin_key(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+/// `POST /account/keys/{id}/version`: unpins a key. The API rejects a form that still asks for a pin.
+pub async fn unpin_key(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let body = json!({ "apiVersion": Some(form.get("version")).filter(|version| !version.is_empty()) });
     let done = visit.api.put(format!("/api/users/me/keys/{}", encoded(&id)), body).send().await;

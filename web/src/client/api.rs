@@ -102,8 +102,8 @@ fn unparsed(error: serde_json::Error) -> PageError {
     PageError::ours()
 }
 
-/// Logs why a page lacks a part. An overloaded node, an ended session and an older cluster would repeat the line for
-/// every page, so only faults are warnings.
+/// Logs why a page lacks a part. An overloaded node and an ended session would repeat the line for every page, so only
+/// faults are warnings.
 fn omitted(path: &str, error: &PageError) {
     let (status, code) = (error.status.as_u16(), error.code());
     if error.status.is_server_error() && !error.is_unavailable() {

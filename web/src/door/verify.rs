@@ -161,8 +161,6 @@ struct VerifyPage {
     effect: Effect,
     alert: String,
     notice: &'static str,
-    /// Whether the cluster's version can undo an admission.
-    has_undo: bool,
 }
 
 impl VerifyPage {
@@ -179,7 +177,6 @@ impl VerifyPage {
             effect: Effect::Nothing,
             alert: String::new(),
             notice: "",
-            has_undo: visit.version.has_gates(),
         })
     }
 
@@ -224,10 +221,6 @@ impl VerifyPage {
         self.effect == Effect::OtherDay
     }
 
-    fn can_undo(&self) -> bool {
-        self.is_admitted() && self.has_undo
-    }
-
     /// Returns whether the visitor may be the seller of the tickets that they check.
     fn has_gate(&self) -> bool {
         self.chrome.account().is_some()
@@ -266,7 +259,7 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
         answer => answer?,
     };
     if !sells(&visit, &checked).await? {
-        if !(gate.is_empty() && shown.show.is_empty()) && visit.version.has_door_admissions() {
+        if !(gate.is_empty() && shown.show.is_empty()) {
             shown.effect = Effect::Foreign;
         }
     } else if let Some(effect) = shown.obstacle(&checked, visit.now_ms()).filter(|_| form.get(ANY_DAY).is_empty()) {
@@ -307,17 +300,14 @@ pub async fn undo(visit: Visit, form: Form) -> Result<Response, PageError> {
 
 /// Returns the shows of today in which the visitor sells tickets.
 async fn shows_of_today(visit: &Visit) -> Result<Vec<OwnShow>, PageError> {
-    if visit.account().is_none() || !visit.version.has_gates() {
+    if visit.account().is_none() {
         return Ok(Vec::new());
     }
     let now_ms = visit.now_ms();
     let (from, to) = (rfc3339(now_ms.saturating_sub(TODAY_MS)), rfc3339(now_ms + TODAY_MS));
     let pairs = [("seller", "me"), ("from", from.as_str()), ("to", to.as_str())];
-    match visit.api.rows::<OwnShow>("/api/shows", &pairs, SHOW_PAGES_MAX).await {
-        Ok((shows, _)) => Ok(shows.into_iter().filter(|show| is_today(&show.seat, now_ms)).collect()),
-        Err(error) if error.code() == "shows_not_ready" => Ok(Vec::new()),
-        Err(error) => Err(error),
-    }
+    let (shows, _) = visit.api.rows::<OwnShow>("/api/shows", &pairs, SHOW_PAGES_MAX).await?;
+    Ok(shows.into_iter().filter(|show| is_today(&show.seat, now_ms)).collect())
 }
 
 /// Verifies a ticket. Changes nothing.
@@ -329,10 +319,10 @@ async fn verdict(visit: &Visit, token: &str) -> Result<Verdict, PageError> {
     }
 }
 
-/// Returns whether the ticket is valid and the visitor sells it. Before cluster version 3 nobody is admitted here.
+/// Returns whether the ticket is valid and the visitor sells it.
 async fn sells(visit: &Visit, verdict: &Verdict) -> Result<bool, PageError> {
     let (Some(_), Some(ticket)) = (&visit.viewer, &verdict.ticket_id) else { return Ok(false) };
-    if !verdict.valid || !visit.version.has_door_admissions() {
+    if !verdict.valid {
         return Ok(false);
     }
     let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(ticket))).json().await?;

@@ -67,10 +67,10 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
         }
         let given = |name: &str| Some(form.get(name)).filter(|text| !text.is_empty());
         let languages: Vec<&str> = form.get("languages").split([',', ';', ' ']).filter(|tag| !tag.is_empty()).collect();
-        let mut body = json!({ "name": given("name"), "colour": given("colour"), "languages": languages });
-        if visit.version.has_shop_settings() {
-            body["legalNoticeUrl"] = json!(given("legalNoticeUrl"));
-        }
+        let body = json!({
+            "name": given("name"), "colour": given("colour"), "languages": languages,
+            "legalNoticeUrl": given("legalNoticeUrl"),
+        });
         visit.api.put(PATH, body).send().await
     };
     let saved = saved.await;

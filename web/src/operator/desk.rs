@@ -92,7 +92,6 @@ impl OperatorLayout {
             "banned" => "The account is banned.",
             "unbanned" => "The account is no longer banned.",
             "roles" => "The roles are set.",
-            "email" => "The address is corrected.",
             "email-tickets" => "The address is corrected. If the user has tickets, they are on their way to it.",
             "tickets" => "The tickets are on their way.",
             "erased" => "The guest's address is erased.",

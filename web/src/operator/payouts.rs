@@ -134,11 +134,10 @@ async fn set_policy(visit: Visit, uri: Uri, form: Form) -> Result<Response, Page
             own.push(account_at(&visit, address).await.map_err(missing)?);
         }
         let (enabled, fee, days) = (form.get("enabled") == "yes", form.get("feePercent"), form.get("delayDays"));
-        let mut policy = json!({ "enabled": enabled, "feePercent": fee, "delayDays": days, "ownSellers": own });
-        // The form has this checkbox from cluster version 9 on.
-        if form.get("offersTrust") == "yes" {
-            policy["refundsNeedCover"] = json!(form.get("trustsSellers") != "yes");
-        }
+        let policy = json!({
+            "enabled": enabled, "feePercent": fee, "delayDays": days, "ownSellers": own,
+            "refundsNeedCover": form.get("trustsSellers") != "yes",
+        });
         visit.api.put(POLICY, policy).send().await
     };
     match save.await {

@@ -84,7 +84,7 @@ async fn retry_failed(visit: &Visit, id: &str) -> Result<(), PageError> {
     visit.signed_in()?;
     let path = format!("/api/operator/orders/{}", encoded(id));
     let order: Order = visit.api.get(path.clone()).json().await?;
-    // Below cluster version 7, the refund of a whole order may have no id. That of a part must not become one.
+    // An old refund of a whole order may have no id. That of a part must not become one.
     if order.refunds.is_empty() && order.is_refunded() {
         return visit.api.post(format!("{path}/refund"), json!({})).send().await.map(drop);
     }

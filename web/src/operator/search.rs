@@ -110,7 +110,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     // Shows that are over are found too, since their refunds come later.
     let pairs = [("q", asked.q.as_str()), ("from", "1970-01-01T00:00:00Z"), ("limit", ROWS)];
     let list = ShowList::read(&visit.api, &pairs).await?;
-    let (shows, has_more_shows) = list.map(|list| (list.shows, list.next.is_some())).unwrap_or_default();
+    let (has_more_shows, shows) = (list.next.is_some(), list.shows);
     let (has_more_users, users) = (users.next.is_some(), users.rows);
     ok(&SearchPage { chrome, desk, asked, orders, next, users, has_more_users, shows, has_more_shows })
 }

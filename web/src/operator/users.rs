@@ -132,10 +132,7 @@ pub async fn correct_email(visit: Visit, Path(id): Path<String>, uri: Uri, form:
             user.form_state = form.refused(&error);
             page(error.status, &user)
         }
-        response => {
-            let done = if visit.version.has_guest_addresses() { "email-tickets" } else { "email" };
-            settled(&visit, &id, &uri, response.map(|_| done)).await
-        }
+        response => settled(&visit, &id, &uri, response.map(|_| "email-tickets")).await,
     }
 }
 

@@ -1,4 +1,4 @@
-//! The accountant's file for a period, and its totals. Requires cluster version 7.
+//! The accountant's file for a period, and its totals.
 
 use askama::Template;
 use axum::extract::Query;

@@ -19,8 +19,6 @@ const PATH: &str = "/api/users/me/emails";
 struct ChoicesPage {
     chrome: Chrome,
     is_daily: bool,
-    /// The cluster's version has summaries.
-    is_offered: bool,
     notice: &'static str,
 }
 
@@ -38,8 +36,7 @@ async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let ChoicesView { daily_sales_summary: is_daily } = visit.api.get(PATH).json().await?;
     let notice = if uri.query() == Some("done=saved") { "Your choice is saved." } else { "" };
-    let is_offered = visit.version.has_sales_summaries();
-    ok(&ChoicesPage { chrome: Chrome::new(&visit, "account"), is_daily, is_offered, notice })
+    ok(&ChoicesPage { chrome: Chrome::new(&visit, "account"), is_daily, notice })
 }
 
 /// `POST /account/emails/save`

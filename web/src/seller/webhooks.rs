@@ -1,4 +1,4 @@
-//! An organiser's webhooks: the URLs that get the events of their own sales. Requires cluster version 7.
+//! An organiser's webhooks: the URLs that get the events of their own sales.
 
 use askama::Template;
 use axum::extract::Path;

@@ -49,7 +49,7 @@ impl AnswersPage {
         let chrome = Chrome::new(visit, "orders");
         let questions = fields(visit.api.get(format!("/api{path}")).json().await?);
         let receipts = format!("/orders/{}/receipts", encoded(id));
-        let is_printed = chrome.version().has_receipt_corrections() && is_printed(visit, &receipts, &questions).await;
+        let is_printed = is_printed(visit, &receipts, &questions).await;
         Ok(AnswersPage {
             chrome,
             questions,

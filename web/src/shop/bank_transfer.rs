@@ -40,11 +40,7 @@ pub fn obstacle_text(obstacle: BankObstacleName) -> &'static str {
 
 /// Returns the sentences that the buyers of a shop without cards read before they lock tickets.
 pub fn notes_before_lock(chrome: &Chrome, show: &Show) -> Vec<Message> {
-    if chrome.visit.takes_cards()
-        || !chrome.version().has_bank_transfers()
-        || !show.has_price()
-        || show.closed.is_some()
-    {
+    if chrome.visit.takes_cards() || !show.has_price() || show.closed.is_some() {
         return Vec::new();
     }
     let mut notes = match show.transfer_obstacle() {

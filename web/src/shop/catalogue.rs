@@ -91,48 +91,48 @@ impl Latest {
 }
 
 impl Catalogue {
-    /// Returns the shows that the API finds for `search`. `None` in a cluster without shows.
-    pub async fn of(visit: &Visit, search: &[(&str, &str)]) -> Result<Option<Arc<Catalogue>>, PageError> {
+    /// Returns the shows that the API finds for `search`.
+    pub async fn of(visit: &Visit, search: &[(&str, &str)]) -> Result<Arc<Catalogue>, PageError> {
         let key = query(search);
         let found = if key.is_empty() {
             if let Some(cached) = visit.pages.cache::<Cached<Catalogue>>().current() {
-                return Ok(Some(cached));
+                return Ok(cached);
             }
             visit.shared(&key, Catalogue::all(visit)).await?
         } else {
             visit.shared(&key, Catalogue::found(&visit.public_api(), search)).await?
         };
-        Ok(Option::clone(&found))
+        Ok(Arc::clone(&*found))
     }
 
-    async fn all(visit: &Visit) -> Result<Option<Arc<Catalogue>>, PageError> {
+    async fn all(visit: &Visit) -> Result<Arc<Catalogue>, PageError> {
         let api = visit.public_api();
         let latest = visit.pages.cache::<Latest>();
         let index = visit.sharing_index().await;
         if let Some(unchanged) = index.and_then(|index| latest.including(index)) {
-            return Ok(Some(unchanged));
+            return Ok(unchanged);
         }
         let at = Instant::now();
-        let Some(first) = page(&api, &[], "").await? else { return Ok(None) };
+        let first = page(&api, &[], "").await?;
         if first.next.is_some() {
             let cache = visit.pages.cache::<Cached<Catalogue>>();
-            return cache.get(|_| Catalogue::complete(&api, &[], first)).await.map(Some);
+            return cache.get(|_| Catalogue::complete(&api, &[], first)).await;
         }
         let catalogue = Arc::new(Catalogue::complete(&api, &[], first).await?);
         *latest.dated() = index.map(|index| Dated { index, at, catalogue: catalogue.clone() });
-        Ok(Some(catalogue))
+        Ok(catalogue)
     }
 
-    async fn found(api: &Api, search: &[(&str, &str)]) -> Result<Option<Arc<Catalogue>>, PageError> {
-        let Some(first) = page(api, search, "").await? else { return Ok(None) };
-        Ok(Some(Arc::new(Catalogue::complete(api, search, first).await?)))
+    async fn found(api: &Api, search: &[(&str, &str)]) -> Result<Arc<Catalogue>, PageError> {
+        let first = page(api, search, "").await?;
+        Ok(Arc::new(Catalogue::complete(api, search, first).await?))
     }
 
     /// Reads the pages that follow `list`.
     async fn complete(api: &Api, search: &[(&str, &str)], mut list: ShowList) -> Result<Catalogue, PageError> {
         for _ in 1..PAGES_MAX {
             let Some(cursor) = &list.next else { break };
-            let Some(more) = page(api, search, cursor).await? else { break };
+            let more = page(api, search, cursor).await?;
             list.shows.extend(more.shows);
             list.next = more.next;
         }
@@ -170,6 +170,6 @@ impl Catalogue {
     }
 }
 
-async fn page(api: &Api, search: &[(&str, &str)], cursor: &str) -> Result<Option<ShowList>, PageError> {
+async fn page(api: &Api, search: &[(&str, &str)], cursor: &str) -> Result<ShowList, PageError> {
     ShowList::read(api, &[search, &[("limit", "100"), ("cursor", cursor)]].concat()).await
 }

@@ -67,9 +67,7 @@ impl Checkout {
             },
             profile: organised.and_then(|show| show.seller.clone()),
             asks_name: organised.is_some_and(|show| show.asks_name),
-            takes_code: visit.version.has_discounts()
-                && organised.is_some_and(|show| show.accepts_codes)
-                && super::late_code::takes_code(order),
+            takes_code: organised.is_some_and(|show| show.accepts_codes) && super::late_code::takes_code(order),
             code_problem: String::new(),
             add_ons: organised.filter(|show| show.sells_add_ons()).map(|show| format!("{}#add-ons", show.path())),
             is_cancelled: show.as_ref().is_some_and(Show::is_cancelled),

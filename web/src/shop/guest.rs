@@ -18,8 +18,8 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::password::{with_new_password, with_page_messages};
 use crate::ui::visit::{Visit, go, safe_next};
 
-/// Lets `act` handle a form, for a new guest if the visitor is anonymous. They stay anonymous if the cluster has no
-/// guests yet, or if their IP address has created too many.
+/// Lets `act` handle a form, for a new guest if the visitor is anonymous. They stay anonymous if their IP address
+/// has created too many.
 pub async fn if_needed<F>(parts: Parts, visit: Visit, form: Form, act: impl FnOnce(Visit, Form) -> F) -> Response
 where
     F: Future<Output = Result<Response, PageError>>,
@@ -60,7 +60,7 @@ pub async fn lost_parties(visit: &Visit, show: &str, body: &Value) -> Option<Pag
 }
 
 fn is_needed(visit: &Visit) -> bool {
-    visit.is_anonymous() && !visit.api.is_barred() && visit.version.has_shows()
+    visit.is_anonymous() && !visit.api.is_barred()
 }
 
 async fn begin(parts: Parts, visit: &Visit) -> Result<Option<Visit>, PageError> {

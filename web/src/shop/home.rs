@@ -10,9 +10,6 @@ use http::Uri;
 use serde::Deserialize;
 
 use super::catalogue::Catalogue;
-use super::derived::event_search::finds;
-use super::derived::front::derived_front;
-use super::derived::grouped_event::GroupedEvent;
 use super::loose::LooseTickets;
 use super::shows::code::BuyersShow;
 use super::shows::organised;
@@ -192,9 +189,7 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
         return tickets(visit, search, &search.show).await;
     }
     search.check_days()?;
-    let Some(catalogue) = Catalogue::of(visit, &search.terms()).await? else {
-        return derived(visit, search).await;
-    };
+    let catalogue = Catalogue::of(visit, &search.terms()).await?;
     let [city, from, until] = search.when_and_where().map(|(_, value)| value);
     let productions = catalogue.productions(city, from, until);
     let after: usize = search.after.parse().unwrap_or_default();
@@ -249,26 +244,4 @@ async fn tickets(visit: &Visit, search: &Search, show: &str) -> Result<Results, 
     }
     let is_taken = looks_for_held && !tickets.is_empty();
     Ok(Results { is_taken, tickets, index: response.log_index(), next, ..Results::default() })
-}
-
-/// Returns the results in a cluster without shows.
-async fn derived(visit: &Visit, search: &Search) -> Result<Results, PageError> {
-    let front = derived_front(visit).await?;
-    if search.is_filtered() {
-        let found = front.grouped_events().iter().filter(|event| !search.has_bounds() && finds(&search.q, event));
-        let cards = found.take(ROWS).filter_map(GroupedEvent::card).collect();
-        return Ok(Results { cards, ..tickets(visit, search, "").await? });
-    }
-    let after: usize = search.after.parse().unwrap_or_default();
-    let (grouped_events, tickets) = front.rows(after, ROWS);
-    let end = after.saturating_add(ROWS);
-    let next = front.is_longer_than(end).then(|| format!("/?after={end}"));
-    Ok(Results {
-        cards: grouped_events.iter().filter_map(GroupedEvent::card).collect(),
-        tickets: tickets.to_vec(),
-        is_cut: next.is_none() && front.is_cut(),
-        next,
-        paused: front.paused,
-        ..Results::default()
-    })
 }

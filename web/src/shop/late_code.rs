@@ -58,7 +58,7 @@ async fn order_again(visit: &Visit, order: &Order, form: &Form) -> Result<Respon
     // A second tap finds the order cancelled, and its key then leads to the order of the first.
     let is_unpaid = matches!(order.status, OrderStatus::Created | OrderStatus::Cancelled);
     let show = order.tickets.first().and_then(|line| line.seat.show_id);
-    let Some(show) = show.filter(|_| is_unpaid && takes_code(order) && visit.version.has_discounts()) else {
+    let Some(show) = show.filter(|_| is_unpaid && takes_code(order)) else {
         return Ok(go(&format!("/orders/{}", order.id)));
     };
     let BuyersShow { show, code } = BuyersShow::with_code(visit, &show.to_string(), form.get(CODE).into()).await?;

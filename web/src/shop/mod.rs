@@ -6,7 +6,6 @@ mod buyer_name;
 pub mod calendar;
 mod catalogue;
 mod checkout;
-pub mod derived;
 pub mod embed;
 pub mod guest;
 mod home;
@@ -47,7 +46,6 @@ pub fn routes() -> PageRoutes {
         .form("/shows/{id}", "/leave", Load::Exempt, shows::organised::leave)
         .page("/shows/{id}/calendar.ics", Load::Exempt, calendar::of_show)
         .page("/events/{name}/{start}", Load::Look, shows::old_links::show)
-        .form("/events/{name}/{start}", "/hold", Load::Begin, shows::old_links::hold)
         .page("/events/{name}/{start}/calendar.ics", Load::Exempt, calendar::of_event)
         .page("/tickets/{id}", Load::Look, tickets::show)
         .form("/tickets/{id}", "/buy", Load::Begin, tickets::buy)

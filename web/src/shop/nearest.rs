@@ -3,13 +3,11 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use super::derived::event;
 use super::shows::stock::Stock;
 use super::shows::stock_cache::StockCache;
 use crate::ui::money::AmountExt;
 use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
-use crate::ui::when::MomentExt;
 
 const SHOWN_MAX: usize = 3;
 /// The distance between two rows or seats whose names have no order.
@@ -30,11 +28,7 @@ pub async fn found(visit: &Visit, to: &Ticket) -> Vec<Ticket> {
 }
 
 async fn stock(visit: &Visit, of: &Ticket) -> Option<Arc<Stock>> {
-    let Some(show) = &of.seat.show_id else {
-        let (name, start) = (of.seat.event_name.as_ref()?, of.seat.starts_at.as_ref()?.minute()?);
-        let named = event::on_sale(&visit.public_api(), name, &start).await.ok()?;
-        return Some(Arc::new(Stock::new(named.tickets, named.is_cut)));
-    };
+    let show = of.seat.show_id?;
     let show: Show = visit.api.get(format!("/api/shows/{show}")).uncounted().json().await.ok()?;
     if show.is_organised() {
         return None;

@@ -86,8 +86,6 @@ pub(super) struct OrderPage {
     leads_on: bool,
     /// The buyer has just confirmed this payment at their bank, and the result is pending.
     has_answered: bool,
-    /// The cluster version supports refund requests.
-    takes_requests: bool,
     /// The rule for refunds, in words.
     refund_rule: String,
     email: OrderEmail,
@@ -195,7 +193,7 @@ impl OrderPage {
 
     /// Returns the payment that the buyer can give up, to pay in another way.
     fn waiting_payment(&self) -> Option<&Payment> {
-        let payment = self.payment.as_ref().filter(|_| self.chrome.version().has_payment_methods())?;
+        let payment = self.payment.as_ref()?;
         (payment.status == PaymentStatus::Requested && !payment.cancelling).then_some(payment)
     }
 
@@ -403,16 +401,14 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         refresh_s,
         leads_on: false,
         has_answered: false,
-        takes_requests: visit.version.has_refund_requests(),
     })
 }
 
 /// `POST /orders/{id}/address`: corrects the address of a guest's order, which sends its tickets again.
 pub async fn correct_address(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.buyer()?;
-    let own = format!("/api/orders/{}/email", encoded(&id));
-    let saved: OrderEmail = visit.api.get(&own).json().await?;
-    let path = if visit.version.has_order_addresses() { own.as_str() } else { "/api/users/me/email" };
+    let path = format!("/api/orders/{}/email", encoded(&id));
+    let saved: OrderEmail = visit.api.get(&path).json().await?;
     let corrected = match saved.email.eq_ignore_ascii_case(form.get("email")) {
         true => Err(PageError::field("email", "invalid", t!("order-address-change-first"))),
         false => visit.api.put(path, json!({ "email": form.get("email") })).send().await,

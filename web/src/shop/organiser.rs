@@ -45,7 +45,6 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let id = id.parse::<holdfast_ledger::id::UserId>().map_err(|_| PageError::no_page())?.to_string();
     let seller = read_or_stale(&visit.api, &format!("/api/organisers/{}", encoded(&id)), &[]).await?.json()?;
     let catalogue = Catalogue::of(&visit, &[("organiser", &id)]).await?;
-    let catalogue = catalogue.ok_or_else(PageError::no_page)?;
     let productions = catalogue.productions("", "", "");
     let Query(CodeQuery { code }) = Query::try_from_uri(&uri).unwrap_or_default();
     let cards = productions.iter().take(CARDS_MAX).filter_map(|dates| Card::of_production(dates));

@@ -35,10 +35,7 @@ async fn start(visit: &Visit, id: &str, form: &Form) -> Result<ApiResponse, Page
     if visit.buyer()?.guest {
         body["email"] = json!(form.get("email"));
     }
-    match visit.version.has_questions() {
-        true => body["answers"] = json!(sent.answers),
-        false => buyer_name::save(visit, id, form).await?,
-    }
+    body["answers"] = json!(sent.answers);
     // If the response to a first card gets lost, the buyer may choose another card in the same form.
     let key = form.key_for(&["token", "email", buyer_name::FIELD, TEXT, TICK]);
     visit.api.post("/api/payments", body).once(&key).send().await.map_err(|error| sent.at_fields(error))

@@ -36,7 +36,7 @@ pub struct ResaleOffers {
 
 /// Returns the cheapest offers of a show, as far as this node knows.
 pub async fn resale_offers(visit: &Visit, show: &Show) -> Result<ResaleOffers, PageError> {
-    if !visit.version.has_transfers() || !show.may_have_resale_offers {
+    if !show.may_have_resale_offers {
         return Ok(ResaleOffers::default());
     }
     match read(visit, &show.id, &[("limit", ON_SHOW_PAGE)]).await {

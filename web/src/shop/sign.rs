@@ -1,6 +1,6 @@
 //! The page on which visitors sign in or up, and the purchase that waits for it.
 //!
-//! Visitors who press "Buy" or "Hold" before they sign in come to the checkout, not back to the button. Those who press
+//! Visitors who press "Buy" before they sign in come to the checkout, not back to the button. Those who press
 //! "Join the line" are in line. The form of the sign-in carries the button's form in its body, and that form is
 //! submitted as soon as they are signed in. No URL carries a purchase, so a link holds nothing.
 
@@ -14,8 +14,8 @@ use crate::ui::chrome::{Chrome, ok};
 use crate::ui::form::{Form, FormState};
 use crate::ui::visit::{Visit, go, safe_next, sign_in_to};
 
-/// The fields of the buttons' forms: the key, the price that was shown, and the choice on the event's page.
-const BUTTON: [&str; 6] = ["key", "price", "tickets", "seats", "section", "maxPrice"];
+/// The fields of the buttons' forms: the key, and the price that was shown.
+const BUTTON: [&str; 2] = ["key", "price"];
 
 /// The page whose button was pressed.
 pub enum Origin {
@@ -23,10 +23,6 @@ pub enum Origin {
     Ticket(String),
     /// The id of a held ticket whose line the visitor joins.
     Line(String),
-    Event {
-        name: String,
-        start: String,
-    },
 }
 
 /// A purchase, or a place in a line, that waits for the sign-in.
@@ -44,10 +40,9 @@ impl PendingAction {
     /// Reads the purchase that the form of a sign-in carries, if there is one.
     pub fn carried(form: &Form) -> Option<PendingAction> {
         let text = |name: &str| form.raw(name).to_string();
-        let origin = match ["ticket", "line", "event"].map(|name| form.raw(name)) {
-            ["", "", ""] => return None,
-            ["", "", _] => Origin::Event { name: text("event"), start: text("start") },
-            ["", ..] => Origin::Line(text("line")),
+        let origin = match ["ticket", "line"].map(|name| form.raw(name)) {
+            ["", ""] => return None,
+            ["", _] => Origin::Line(text("line")),
             _ => Origin::Ticket(text("ticket")),
         };
         Some(PendingAction::new(origin, form))
@@ -58,7 +53,6 @@ impl PendingAction {
         let mut fields = match &self.origin {
             Origin::Ticket(id) => vec![("ticket", id.as_str())],
             Origin::Line(id) => vec![("line", id.as_str())],
-            Origin::Event { name, start } => vec![("event", name.as_str()), ("start", start.as_str())],
         };
         fields.extend(self.button.fields().iter().map(|(name, value)| (name.as_str(), value.as_str())));
         fields
@@ -69,7 +63,6 @@ impl PendingAction {
         match &self.origin {
             Origin::Ticket(id) => (format!("/tickets/{}", encoded(id)), "/buy"),
             Origin::Line(id) => (format!("/tickets/{}", encoded(id)), "/join"),
-            Origin::Event { name, start } => (format!("/events/{}/{}", encoded(name), encoded(start)), "/hold"),
         }
     }
 
@@ -77,7 +70,7 @@ impl PendingAction {
     fn then(&self) -> &'static str {
         match self.origin {
             Origin::Line(_) => t!("account-then-in-line"),
-            Origin::Ticket(_) | Origin::Event { .. } => t!("account-then-continue-checkout"),
+            Origin::Ticket(_) => t!("account-then-continue-checkout"),
         }
     }
 }

@@ -34,8 +34,6 @@ struct TicketPage {
     notice: &'static str,
     key: String,
     mine: bool,
-    /// The visitor can lock it without signing in first.
-    locks_at_once: bool,
     /// It is a free seat that needs a code, or may have a better price on its event's page.
     has_price_rules: bool,
     /// The visitor's own order that holds or has bought it.
@@ -121,7 +119,6 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
         notice,
         key: fresh_key(),
         mine,
-        locks_at_once: signed_in || visit.version.has_shows(),
         order,
         place,
         near,

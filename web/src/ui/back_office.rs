@@ -21,22 +21,22 @@ pub struct Tab {
 impl Chrome {
     /// Returns the pages of a section that the visitor can use.
     fn pages_of(&self, wanted: &str) -> impl Iterator<Item = Tab> {
-        let (version, manages) = (self.version(), self.manages());
-        let has_counter = version.has_box_office() && self.visit.may_here(Permission::Issue);
+        let manages = self.manages();
+        let has_counter = self.visit.may_here(Permission::Issue);
         let pages = [
             (EVENTS, "Events", "/sell", true),
             (ORDERS, "Find an order", "/sell/orders", has_counter),
-            (ORDERS, "Bank transfers", "/sell/bank-transfers", has_counter && version.has_bank_transfers()),
+            (ORDERS, "Bank transfers", "/sell/bank-transfers", has_counter),
             (ORDERS, "Refund requests", "/refund-requests", manages),
             (BOX_OFFICE, "Sell", "/sell/box-office", has_counter),
             (BOX_OFFICE, "Totals", "/sell/box-office/totals", has_counter),
             (REPORTS, "Sales", "/sell/sales", manages),
             (REPORTS, "Payouts", "/sell/payouts", manages),
-            (REPORTS, "Accounts", "/sell/accounts", manages && version.has_receipts()),
-            (SETTINGS, "Profile", "/sell/profile", manages && version.has_organisers()),
-            (SETTINGS, "Bank account", "/sell/bank-account", manages && version.has_bank_transfers()),
-            (SETTINGS, "Staff", "/sell/staff", manages && version.has_organisers()),
-            (SETTINGS, "Webhooks", "/sell/webhooks", manages && version.has_receipts()),
+            (REPORTS, "Accounts", "/sell/accounts", manages),
+            (SETTINGS, "Profile", "/sell/profile", manages),
+            (SETTINGS, "Bank account", "/sell/bank-account", manages),
+            (SETTINGS, "Staff", "/sell/staff", manages),
+            (SETTINGS, "Webhooks", "/sell/webhooks", manages),
             (SETTINGS, "For developers", "/api/docs", manages),
         ];
         let usable = pages.into_iter().filter(move |(section, .., is_usable)| *section == wanted && *is_usable);

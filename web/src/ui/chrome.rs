@@ -20,7 +20,6 @@ use super::next_shows::NextShows;
 use super::refusal_message::refusal_message;
 use super::reminders::Reminders;
 use super::state::Pages;
-use super::versions::ClusterVersion;
 use super::visit::{Viewer, Visit, go, safe_next};
 use super::{assets, when};
 use crate::client::error::PageError;
@@ -71,10 +70,6 @@ impl Chrome {
     /// Returns the absolute URL of a path of this site.
     pub fn absolute(&self, path: &str) -> String {
         format!("{}{path}", self.visit.pages.app.shop().public_url)
-    }
-
-    pub fn version(&self) -> ClusterVersion {
-        self.visit.version
     }
 
     pub fn is_operator(&self) -> bool {

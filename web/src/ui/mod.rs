@@ -28,7 +28,6 @@ pub mod steps;
 pub mod ticket_actions;
 pub mod time_field;
 pub mod upload;
-mod versions;
 pub mod views;
 pub mod visit;
 pub mod when;

@@ -56,10 +56,8 @@ impl HeldActionsExt for Held {
     }
 
     fn note(&self) -> Option<String> {
-        let is_plain = |code: &str| {
-            [Obstacle::Admitted.code(), Obstacle::NothingPaid.code(), "version_too_low"].contains(&code)
-                || self.received
-        };
+        let is_plain =
+            |code: &str| [Obstacle::Admitted.code(), Obstacle::NothingPaid.code()].contains(&code) || self.received;
         self.cannot_resell.as_deref().filter(|code| !self.offers_resale() && !is_plain(code)).map(message)
     }
 }

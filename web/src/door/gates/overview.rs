@@ -73,8 +73,7 @@ async fn render(visit: &Visit, id: &str, cursor: &str, rejected: Option<FormStat
     let gates: Vec<Gate> = visit.api.get(door.route("gates")).json().await?;
     let (conflicts, next) = door.page(&visit.api, "conflicts", &[("cursor", cursor)]).await?;
     let form_state = rejected.unwrap_or_else(|| FormState::of(&[("name", &format!("Door {}", gates.len() + 1))]));
-    let categories =
-        if visit.version.has_day_tickets() { Show::read(&visit.api, id).await?.categories } else { Vec::new() };
+    let categories = Show::read(&visit.api, id).await?.categories;
     Ok(GatesPage {
         chrome: Chrome::new(visit, "sell"),
         door,

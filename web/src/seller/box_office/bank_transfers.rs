@@ -74,9 +74,6 @@ fn shortened(line: &str) -> String {
 /// `GET /sell/bank-transfers`
 pub async fn find(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
-    if !visit.version.has_bank_transfers() {
-        return Err(PageError::no_page());
-    }
     let Query(Search { q, all, cursor }) = Query::try_from_uri(&uri).unwrap_or_default();
     let search: String = q.trim().chars().take(LINE_CHARS_MAX).collect();
     let open = if search.is_empty() && all.is_empty() { "true" } else { "" };

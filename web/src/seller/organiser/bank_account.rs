@@ -19,10 +19,7 @@ const FIELDS: [&str; 3] = ["holder", "iban", "note"];
 
 /// Returns the account and the permission of the visitor's workplace, for a page that works without them.
 pub async fn of_workplace(visit: &Visit) -> OwnBankAccountView {
-    match visit.version.has_bank_transfers() {
-        true => visit.api.get(PATH).uncounted().json_or_default().await,
-        false => OwnBankAccountView::default(),
-    }
+    visit.api.get(PATH).uncounted().json_or_default().await
 }
 
 #[derive(Template)]
@@ -38,9 +35,6 @@ struct AccountPage {
 impl AccountPage {
     async fn read(visit: &Visit, notice: &'static str) -> Result<AccountPage, PageError> {
         visit.signed_in()?;
-        if !visit.version.has_bank_transfers() {
-            return Err(PageError::no_page());
-        }
         let saved: OwnBankAccountView = visit.api.get(PATH).json().await?;
         let [holder, iban, note] =
             [&saved.holder, &saved.iban, &saved.note].map(|it| it.as_deref().unwrap_or_default());

@@ -68,9 +68,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// `POST /sell/profile/save`
 pub async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let fields =
-        FIELDS.iter().filter(|field| !["taxNote", "language"].contains(field) || visit.version.has_tax_notes());
-    let body: Map<String, Value> = fields.map(|field| (field.to_string(), json!(form.get(field)))).collect();
+    let body: Map<String, Value> = FIELDS.iter().map(|field| (field.to_string(), json!(form.get(field)))).collect();
     match visit.api.put(PATH, Value::Object(body)).send().await {
         Ok(_) => Ok(go(&visit.named("/sell/profile?done=saved"))),
         Err(error) if error.is_correctable() || error.status == StatusCode::TOO_MANY_REQUESTS => page(

@@ -48,9 +48,6 @@ pub struct AllDates {
 impl AllDates {
     /// Returns the checkbox as it was in the form that was `sent`. In a new form it is ticked while nothing is on sale.
     pub async fn read(visit: &Visit, show: &Show, sent: Option<&Form>) -> Result<AllDates, PageError> {
-        if !visit.version.has_productions() {
-            return Ok(AllDates::default());
-        }
         let dates = coming_dates(visit, show).await?;
         let is_ticked = sent.map_or_else(|| show.is_draft() && dates.iter().all(Show::is_draft), is_chosen);
         Ok(AllDates { others: dates.len(), is_ticked })

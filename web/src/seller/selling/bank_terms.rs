@@ -49,7 +49,7 @@ pub async fn prefill(visit: &Visit, form_state: &mut FormState, is_new: bool) ->
 /// Returns why buyers cannot pay by bank transfer, if that is not the organiser's choice or leaves them no way to pay.
 /// The path of the remedy follows.
 pub fn warning(visit: &Visit, show: &Show) -> Option<(String, String)> {
-    if !visit.version.has_bank_transfers() || !show.has_price() || show.is_cancelled() {
+    if !show.has_price() || show.is_cancelled() {
         return None;
     }
     let here = format!("/sell{}", show.path());

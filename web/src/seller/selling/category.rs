@@ -37,8 +37,6 @@ struct CategoryPage {
     show: Show,
     /// The category that is changed; `None` for a new one.
     category: Option<Category>,
-    /// Whether the cluster has tax rates and the rules of prices.
-    has_rules: bool,
     all_dates: AllDates,
     form_state: FormState,
     alert: String,
@@ -58,7 +56,6 @@ impl CategoryPage {
             chrome: Chrome::new(visit, "sell"),
             show,
             category,
-            has_rules: visit.version.has_price_rules(),
             form_state,
             alert: String::new(),
             key: fresh_key(),

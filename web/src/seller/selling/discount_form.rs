@@ -103,14 +103,12 @@ impl<'a> DiscountForm<'a> {
         Ok(body)
     }
 
-    /// Returns the body of a change. Below cluster version 11, the form has only the limit and the end.
+    /// Returns the body of a change.
     pub fn change(self, show: &Show, saved: &DiscountView) -> Result<Value, PageError> {
         let mut body = json!({});
         self.add_rules(&mut body, show, saved.until.and_then(|until| until.ms()))?;
-        if self.form.fields().iter().any(|(name, _)| *name == self.field("name")) {
-            self.add_terms(&mut body, show)?;
-            body["productionId"] = json!(Some(self.get("production")).filter(|id| !id.is_empty()));
-        }
+        self.add_terms(&mut body, show)?;
+        body["productionId"] = json!(Some(self.get("production")).filter(|id| !id.is_empty()));
         Ok(body)
     }
 

@@ -27,8 +27,6 @@ struct EditPage {
     alert: String,
     all_dates: AllDates,
     bank_account: OwnBankAccountView,
-    /// Whether the cluster has addresses, ends and corrections of names.
-    has_productions: bool,
     /// Whether the form asks what a new name means for the buyers.
     asks_about_name: bool,
 }
@@ -42,14 +40,13 @@ impl EditPage {
         mut form_state: FormState,
         sent: Option<&Form>,
     ) -> Result<EditPage, PageError> {
-        let (mut all_dates, has_productions) =
-            (AllDates::read(visit, &show, sent).await?, visit.version.has_productions());
+        let mut all_dates = AllDates::read(visit, &show, sent).await?;
         // The other dates of a draft may be on sale.
-        let asks_about_name = has_productions && (!show.is_draft() || (all_dates.others > 0 && !all_dates.is_ticked));
-        all_dates.is_ticked |= sent.is_none() && visit.version.has_date_changes();
+        let asks_about_name = !show.is_draft() || (all_dates.others > 0 && !all_dates.is_ticked);
+        all_dates.is_ticked |= sent.is_none();
         let (chrome, alert) = (Chrome::new(visit, "sell"), String::new());
         let bank_account = bank_terms::prefill(visit, &mut form_state, false).await;
-        Ok(EditPage { chrome, show, form_state, alert, all_dates, bank_account, has_productions, asks_about_name })
+        Ok(EditPage { chrome, show, form_state, alert, all_dates, bank_account, asks_about_name })
     }
 }
 
@@ -81,7 +78,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
             }
             body[OTHER_EVENT] = (!form.get(OTHER_EVENT).is_empty()).into();
             body[CORRECTION] = (!form.get(CORRECTION).is_empty()).into();
-            body["saleFollowsStart"] = (visit.version.has_following_sales() || !all_dates::is_chosen(&form)).into();
+            body["saleFollowsStart"] = true.into();
             visit.api.patch(format!("/api{}{}", show.path(), all_dates::query(&form)), body).send().await
         }
         Err(error) => Err(error),

@@ -16,7 +16,6 @@ use serde_json::json;
 use super::change::{Change, Preview};
 use crate::client::api::{Api, encoded};
 use crate::client::error::PageError;
-use crate::shop::derived::event;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::money;
@@ -141,10 +140,7 @@ impl Address {
     async fn tickets(&self, api: &Api) -> Result<Vec<Ticket>, PageError> {
         let shows = match &self.id {
             Some(id) => vec![Show::read(api, id).await?],
-            None => match ShowList::read(api, &[("name", &self.name), ("startsAt", &self.start)]).await? {
-                Some(list) => list.shows,
-                None => return event::own(api, &self.name, &self.start).await,
-            },
+            None => ShowList::read(api, &[("name", &self.name), ("startsAt", &self.start)]).await?.shows,
         };
         let mut tickets: Vec<Ticket> = Vec::new();
         for show in shows.iter().filter(|show| !show.is_organised()) {

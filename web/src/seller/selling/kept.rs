@@ -134,9 +134,9 @@ async fn named_on_dates(visit: &Visit, show: &Show, form: &Form) -> Result<(Vec<
 
 /// Keeps the seats back or puts them on sale. Returns the result in words.
 async fn apply(visit: &Visit, seats: &[PlanSeat], keeps: bool) -> Result<String, PageError> {
-    let (api, keeps_all) = (&visit.api, keeps && visit.version.has_sold_seats());
-    // A free seat is not a kept one, and an older cluster keeps back no other.
-    let wanted: Vec<&PlanSeat> = seats.iter().filter(|seat| keeps_all || seat.free == keeps).collect();
+    let api = &visit.api;
+    // A free seat is not a kept one.
+    let wanted: Vec<&PlanSeat> = seats.iter().filter(|seat| keeps || !seat.free).collect();
     let mut changed = 0;
     for some in wanted.chunks(AT_ONCE) {
         let mut requests = Vec::new();

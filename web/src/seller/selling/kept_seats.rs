@@ -10,9 +10,6 @@ use crate::ui::visit::Visit;
 pub async fn read<T: DeserializeOwned>(visit: &Visit, show: &Show, pages: usize) -> Result<(Vec<T>, bool), PageError> {
     let path = format!("/api{}/tickets", show.path());
     let (mut seats, is_whole) = visit.api.rows::<T>(&path, &[("status", "withdrawn")], pages).await?;
-    if !visit.version.has_sold_seats() {
-        return Ok((seats, is_whole));
-    }
     let (sold, has_all_sold) = visit.api.rows::<T>(&path, &[("status", "kept_sold")], pages).await?;
     seats.extend(sold);
     Ok((seats, is_whole && has_all_sold))

@@ -2,7 +2,6 @@
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;
-use crate::shop::derived::front::derived_front;
 use crate::shop::listing_link::form_for;
 use crate::ui::views::{Seat, SeatExt, ShowList, Ticket};
 use crate::ui::visit::Visit;
@@ -40,21 +39,12 @@ pub struct KnownEvents {
 impl KnownEvents {
     /// Returns the events that match a search, or without one the next for which anybody can list tickets.
     pub async fn read(visit: &Visit, search: &str) -> Result<KnownEvents, PageError> {
-        let (mut events, has_more): (Vec<KnownEvent>, bool) =
-            match ShowList::read(&visit.public_api(), &[("q", search), ("limit", "100")]).await? {
-                Some(list) => {
-                    let shows = list.shows.iter().filter(|show| !search.is_empty() || !show.is_organised());
-                    let events = shows.map(|it| KnownEvent::of(&it.as_seat(), &it.currency, !it.is_organised()));
-                    (events.collect(), list.next.is_some())
-                }
-                None => {
-                    let (front, search) = (derived_front(visit).await?, search.to_lowercase());
-                    let events = front.grouped_events().iter().map(|it| KnownEvent::of(&it.seat, it.currency(), true));
-                    (events.filter(|event| event.name.to_lowercase().contains(&search)).collect(), false)
-                }
-            };
+        let list = ShowList::read(&visit.public_api(), &[("q", search), ("limit", "100")]).await?;
+        let shows = list.shows.iter().filter(|show| !search.is_empty() || !show.is_organised());
+        let mut events: Vec<KnownEvent> =
+            shows.map(|it| KnownEvent::of(&it.as_seat(), &it.currency, !it.is_organised())).collect();
         let shown = if search.is_empty() { NEXT_MAX } else { FOUND_MAX };
-        let has_more = has_more || events.len() > shown;
+        let has_more = list.next.is_some() || events.len() > shown;
         events.truncate(shown);
         Ok(KnownEvents { search: search.to_string(), events, has_more })
     }

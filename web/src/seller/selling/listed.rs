@@ -13,15 +13,14 @@ use serde::Deserialize;
 use super::stats;
 use crate::client::api::query;
 use crate::client::error::PageError;
-use crate::shop::derived::overview::Overview;
-use crate::ui::views::{Card, Counts, Show, ShowList, Ticket};
+use crate::ui::views::{Card, Counts, Show, ShowList};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
 const EVENTS_PER_PAGE: usize = 50;
 /// How far back the start of a current show is looked for.
 const LONGEST_MS: u64 = 400 * 24 * 3_600_000;
-/// Pages of 100 shows or tickets.
+/// Pages of 100 shows.
 const PAGES_MAX: usize = 20;
 
 pub fn is_past(visit: &Visit, show: &Show) -> bool {
@@ -71,18 +70,6 @@ impl ListedEvent {
             earned: stats::earned(takings.iter().flatten()),
         })
     }
-
-    fn derived(event: &Overview) -> Option<ListedEvent> {
-        let card = Card::of_seat(&event.seat, event.price())?;
-        Some(ListedEvent {
-            path: format!("/sell{}", card.path),
-            card,
-            dates: 1,
-            drafts: 0,
-            counts: event.counts,
-            earned: None,
-        })
-    }
 }
 
 #[derive(Default, Deserialize)]
@@ -108,9 +95,7 @@ pub struct Listed {
 impl Listed {
     pub async fn read(visit: &Visit, uri: &Uri) -> Result<Listed, PageError> {
         let Query(at) = Query::<Position>::try_from_uri(uri).unwrap_or_default();
-        let Some(first) = ShowList::read(&visit.api, &[("seller", "me"), ("limit", "1")]).await? else {
-            return Listed::derived(visit).await;
-        };
+        let first = ShowList::read(&visit.api, &[("seller", "me"), ("limit", "1")]).await?;
         let with_past = at.past || !at.q.is_empty();
         let ((shows, is_whole), mut events) = (own_shows(visit, with_past).await?, Vec::<Vec<Show>>::new());
         for show in shows {
@@ -139,13 +124,5 @@ impl Listed {
             is_cut: !is_whole,
             search: at.q,
         })
-    }
-
-    /// Derives the events from the tickets, in a cluster without shows.
-    async fn derived(visit: &Visit) -> Result<Listed, PageError> {
-        let asked = [("seller", "me")];
-        let (tickets, is_whole) = visit.api.rows::<Ticket>("/api/tickets", &asked, PAGES_MAX).await?;
-        let shows = Overview::all(tickets.iter()).iter().filter_map(ListedEvent::derived).collect();
-        Ok(Listed { shows, is_cut: !is_whole, ..Listed::default() })
     }
 }

@@ -88,16 +88,14 @@ pub(super) struct Totals {
     pub months: Vec<Total>,
     /// More events than these have sales.
     pub lacks_events: bool,
-    /// The totals were added up from only some of the sales.
-    pub lacks_sales: bool,
 }
 
 impl Totals {
-    pub fn new(all: Vec<Total>, mut events: Vec<Total>, mut months: Vec<Total>) -> Totals {
+    fn new(all: Vec<Total>, mut events: Vec<Total>, mut months: Vec<Total>) -> Totals {
         let lacks_events = events.len() > EVENTS_MAX;
         events.truncate(EVENTS_MAX);
         months.truncate(MONTHS_MAX);
-        Totals { all, events, months, lacks_events, lacks_sales: false }
+        Totals { all, events, months, lacks_events }
     }
 
     /// Reads the ledger's counters.

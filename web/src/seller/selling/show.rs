@@ -41,8 +41,6 @@ struct ShowPage {
     /// The other dates of its production.
     dates: Vec<Show>,
     all_dates: AllDates,
-    /// Whether the cluster deletes drafts.
-    has_productions: bool,
     stats: SalesStats,
     earlier: Vec<EarlierImport>,
     may_undo: bool,
@@ -92,12 +90,11 @@ impl ShowPage {
         let show = own(visit, id).await?;
         let dates = other_dates(visit, &show, 0).await?;
         let all_dates = AllDates::read(visit, &show, None).await?;
-        let has_productions = visit.version.has_productions();
         let stats = SalesStats::read(visit, std::slice::from_ref(&show)).await?;
         let kept = count_kept(visit, &show).await;
         let receipts_lack = receipts_lack(visit, &show).await;
         let has_price = show.categories.iter().any(|it| it.price.minor_in(&show.currency) > Some(0));
-        let lacks_profile = visit.version.has_receipts() && has_price && show.seller.is_none() && !show.is_cancelled();
+        let lacks_profile = has_price && show.seller.is_none() && !show.is_cancelled();
         let terms = if show.is_draft() && has_price { crate::seller::payouts::terms(visit).await.ok() } else { None };
         Ok(ShowPage {
             payout_terms: terms.filter(|terms| terms.enabled).and_then(|terms| terms.sentence()),
@@ -111,7 +108,6 @@ impl ShowPage {
             show,
             dates,
             all_dates,
-            has_productions,
             stats,
             kept,
             receipts_lack,

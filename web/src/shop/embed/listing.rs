@@ -49,7 +49,7 @@ impl Subject {
                 // The list alone would be empty for an organiser who has no page.
                 api.get(format!("/api/organisers/{id}")).send().await?;
                 let list = ShowList::read(api, &[("organiser", &id.to_string()), ("limit", DATES_MAX)]).await?;
-                Ok(list.ok_or_else(PageError::no_page)?.shows)
+                Ok(list.shows)
             }
         }
     }

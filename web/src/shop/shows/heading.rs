@@ -58,7 +58,8 @@ impl Heading {
             is_organised: show.is_organised(),
             // Without them, the page still sells the show's own tickets.
             resale: resale_offers(visit, show).await.unwrap_or_default(),
-            ..Heading::of_card(Card::of(show))
+            card: Card::of(show),
+            has_more_dates: false,
         };
         // The page works without the other dates.
         if show.may_have_other_dates
@@ -69,25 +70,6 @@ impl Heading {
             heading.has_more_dates = next.is_some();
         }
         heading
-    }
-
-    pub fn of_card(card: Card) -> Heading {
-        Heading {
-            address: card.venue.clone(),
-            end: String::new(),
-            was: String::new(),
-            card,
-            has_more_dates: false,
-            doors: None,
-            description: String::new(),
-            refund_rule: String::new(),
-            organiser: String::new(),
-            organiser_page: None,
-            logo: None,
-            is_cancelled: false,
-            is_organised: false,
-            resale: ResaleOffers::default(),
-        }
     }
 
     /// Returns date, place and price in one line, for messengers that show a shared link.

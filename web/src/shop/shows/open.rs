@@ -142,10 +142,9 @@ impl OpenPage {
         quantities(self.wanted, TOGETHER_MAX)
     }
 
-    /// Returns the path of the seat map. An event of a cluster without shows has none.
+    /// Returns the path of the seat map, if there is one.
     fn map(&self) -> Option<String> {
-        let path = &self.heading.card.path;
-        (path.starts_with("/shows/") && self.stock.has_numbered_seats()).then(|| format!("{path}/seats"))
+        self.stock.has_numbered_seats().then(|| format!("{}/seats", self.heading.card.path))
     }
 
     /// Returns whether there may be more groups than the page shows.
@@ -216,7 +215,7 @@ pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage 
 }
 
 /// Locks the tickets in a group's form field as one order, at the prices that were shown. Returns the order's page.
-pub async fn lock(visit: &Visit, field: &str, key: &str) -> Result<Response, PageError> {
+async fn lock(visit: &Visit, field: &str, key: &str) -> Result<Response, PageError> {
     let line = |(id, price): (&str, &str)| json!({ "ticketId": id, "price": price });
     let tickets: Vec<Value> = lines_of(field).into_iter().map(line).collect();
     place(visit, json!({ "tickets": tickets }), key, "").await

@@ -3,7 +3,6 @@
 use holdfast_language::t;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::seat::{Seat, SeatExt};
 use super::show::{Picture, Show};
 use crate::ui::money::AmountExt;
 use crate::ui::when::VenueTime;
@@ -52,21 +51,6 @@ impl Card {
             dates: Vec::new(),
             more_dates: 0,
         }
-    }
-
-    /// Returns the card of a ticket's event. Without a price, it says that no ticket is left.
-    pub fn of_seat(seat: &Seat, price: Option<String>) -> Option<Card> {
-        Some(Card {
-            path: format!("/events{}", seat.event_path()?),
-            name: seat.event_name.as_deref()?.to_string(),
-            starts: seat.starts()?,
-            venue: seat.venue.as_deref().unwrap_or_default().to_string(),
-            picture: None,
-            tag: price.is_none().then(|| Tag { tone: "off", words: t!("event-no-tickets-left-now").into() }),
-            price: price.unwrap_or_default(),
-            dates: Vec::new(),
-            more_dates: 0,
-        })
     }
 
     /// Returns one card for the dates of a production. It is that of the first date on sale, with the lowest price of all.

@@ -35,10 +35,6 @@ pub trait SeatExt {
     fn name_in(&self, title: &str, category: &LineCategory) -> String;
     /// Returns the path of its event's page, if it names the event and the start.
     fn event_page(&self) -> Option<String>;
-    /// Returns the end of a path that names its event without an id: `/Cubs%20at%20Dodgers/2027-07-26T02:10Z`.
-    fn event_path(&self) -> Option<String>;
-    /// Returns whether it is for the event that such a path names. Sellers may write the name in another case.
-    fn is_for(&self, name: &str, start: &str) -> bool;
     /// Returns a ticket's title with its event, venue, start and place, in one line.
     fn in_full(&self, title: &str) -> String;
     fn zone_name(&self) -> Option<String>;
@@ -111,22 +107,13 @@ impl SeatExt for Seat {
     }
 
     fn event_page(&self) -> Option<String> {
-        match &self.show_id {
-            Some(show) => Some(format!("/shows/{show}")),
-            None => Some(format!("/events{}", self.event_path()?)),
+        if let Some(show) = &self.show_id {
+            return Some(format!("/shows/{show}"));
         }
-    }
-
-    fn event_path(&self) -> Option<String> {
         let name = self.event_name.as_deref()?;
         // Browsers resolve `.` and `..` in a path, even if they are percent-encoded.
         let padding = if matches!(name, "." | "..") { "%20" } else { "" };
-        Some(format!("/{}{padding}/{}", encoded(name), self.starts_at.as_ref()?.minute()?))
-    }
-
-    fn is_for(&self, name: &str, start: &str) -> bool {
-        let is_named = self.event_name.as_ref().is_some_and(|own| own.to_lowercase() == name.trim().to_lowercase());
-        is_named && self.starts_at.as_ref().and_then(Moment::minute).as_deref() == Some(start)
+        Some(format!("/events/{}{padding}/{}", encoded(name), self.starts_at.as_ref()?.minute()?))
     }
 
     fn in_full(&self, title: &str) -> String {

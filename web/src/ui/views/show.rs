@@ -531,13 +531,9 @@ pub struct ShowList {
 }
 
 impl ShowList {
-    /// Reads a page. `None` if the cluster is below version 6, or still assigns its tickets to shows.
-    pub async fn read(api: &Api, pairs: &[(&str, &str)]) -> Result<Option<ShowList>, PageError> {
-        match read_or_stale(api, "/api/shows", pairs).await {
-            Ok(response) => Ok(Some(ShowList { shows: response.json()?, next: response.next_cursor() })),
-            Err(error) if ["version_too_low", "shows_not_ready"].contains(&error.code()) => Ok(None),
-            Err(error) => Err(error),
-        }
+    pub async fn read(api: &Api, pairs: &[(&str, &str)]) -> Result<ShowList, PageError> {
+        let response = read_or_stale(api, "/api/shows", pairs).await?;
+        Ok(ShowList { shows: response.json()?, next: response.next_cursor() })
     }
 }
 

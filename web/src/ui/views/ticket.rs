@@ -93,11 +93,6 @@ impl Ticket {
         self.price.shown(&self.currency)
     }
 
-    /// Returns whether the ticket names its event and when that begins.
-    pub fn has_event(&self) -> bool {
-        self.seat.event_name.is_some() && self.seat.starts_at.is_some()
-    }
-
     pub fn next_price(&self) -> Option<String> {
         self.next_price.as_ref().map(|price| price.shown(&self.currency))
     }

@@ -59,7 +59,7 @@ impl DocumentsPage {
                 && view.lines.iter().any(|line| line.category.is_some())
         };
         Ok(DocumentsPage {
-            may_correct: chrome.version().has_receipt_corrections() && views.iter().any(is_correctable),
+            may_correct: views.iter().any(is_correctable),
             chrome,
             order_id: encoded(id),
             number: order_number(id),

@@ -1,8 +1,7 @@
-//! The files of a visitor's tickets: the PDF, the calendar file, and one HTML file that needs no network.
+//! The files of a visitor's tickets: the PDF and the calendar file.
 
 use std::collections::BTreeMap;
 
-use askama::Template;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use holdfast_api::for_pages::CalendarKey;
@@ -16,11 +15,10 @@ use super::wallet::Wallet;
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::calendar::calendar_file;
-use crate::ui::chrome::ok;
 use crate::ui::downloads::{PRINTING, attachment};
 use crate::ui::held::{Held, HeldExt};
 use crate::ui::money::AmountExt;
-use crate::ui::views::{SeatExt, Show, Ticket, order_number};
+use crate::ui::views::{SeatExt, Show, Ticket};
 use crate::ui::visit::Visit;
 
 /// A PDF with more pages is made among the large files, so that no buyer waits behind it.
@@ -169,24 +167,4 @@ async fn key_of_loose(visit: &Visit, ticket: &Held) -> Result<CalendarKey, PageE
     let path = format!("/api/tickets/{}", ticket.ticket_id);
     let Ticket { version, .. } = visit.api.get(path).uncounted().json().await?;
     Ok(CalendarKey::of_ticket(&ticket.order_id.to_string(), &ticket.ticket_id.to_string(), version))
-}
-
-#[derive(Template)]
-#[template(path = "door.html")]
-struct DoorFile {
-    number: String,
-    /// Each ticket with its code as SVG.
-    passes: Vec<(Held, String)>,
-}
-
-/// `GET /orders/{id}/door.html`: returns the file that earlier releases offered in place of the PDF.
-pub async fn door(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    let mut passes = Vec::new();
-    for ticket in of_order(&visit, &id).await? {
-        let code = ticket.qr_code(&visit.pages.app.shop().public_url)?;
-        passes.extend(code.map(|code| (ticket, code.svg())));
-    }
-    let number = order_number(&id);
-    let name = format!("tickets-{number}.html");
-    attachment(ok(&DoorFile { number, passes })?, &name)
 }

@@ -28,7 +28,6 @@ pub fn routes() -> PageRoutes {
         .form("/orders/{id}/receipts", "/correction", Load::Exempt, documents::correct)
         .page("/orders/{id}/receipts.pdf", Load::Exempt, documents::pdf)
         .page("/orders/{id}/calendar.ics", Load::Exempt, files::calendar_of_order)
-        .page("/orders/{id}/door.html", Load::Exempt, files::door)
         .page("/orders/{id}/tickets/{ticket}", Load::Exempt, pass::of_order)
 }
 

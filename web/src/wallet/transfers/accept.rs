@@ -33,7 +33,7 @@ impl AcceptPage {
     fn email(&self) -> Option<&str> {
         self.chrome
             .viewer()
-            .filter(|viewer| !viewer.guest || !self.chrome.version().has_order_addresses())
+            .filter(|viewer| !viewer.guest)
             .map(|viewer| viewer.email.as_str())
             .filter(|email| !email.is_empty())
     }

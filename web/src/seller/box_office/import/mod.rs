@@ -55,7 +55,7 @@ impl ImportPage {
         let chrome = Chrome::new(visit, back_office::ORDERS);
         let may_refund = visit.check(show.organiser_id.as_deref(), Permission::Refunds).is_ok();
         Ok(ImportPage {
-            may_undo: may_refund && chrome.version().has_import_files(),
+            may_undo: may_refund,
             form_state: form.without(&[FILE, "csv"]).form_state(),
             chrome,
             show,
@@ -188,7 +188,7 @@ fn is_of_reading(field: &str) -> bool {
 
 /// Returns the imports that a show has tickets of. None for staff who may not import.
 pub async fn earlier_imports(visit: &Visit, show: &Show) -> Vec<EarlierImport> {
-    if !visit.version.has_import_files() || show.is_cancelled() {
+    if show.is_cancelled() {
         return Vec::new();
     }
     visit.api.get(format!("/api{}/imports", show.path())).uncounted().json_or_default().await

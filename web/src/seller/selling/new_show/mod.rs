@@ -1,8 +1,7 @@
-//! The first step of "Create an event": what and when. Each date becomes a draft. The released form, which has the
-//! tickets too, is still accepted.
+//! The first step of "Create an event": what and when. Each date becomes a draft.
 //!
-//! The form comes back for an additional line, for an error, and with the preview of its seats. A browser does not keep
-//! a picked file meanwhile, so the page carries the picture.
+//! The form comes back for an additional line, and for an error. A browser does not keep a picked file meanwhile, so
+//! the page carries the picture.
 
 mod drafts;
 mod lines;
@@ -10,7 +9,6 @@ pub(super) mod presets;
 mod preview;
 mod stock;
 pub mod stock_step;
-mod terms;
 
 use self::drafts::{Drafts, check_seats};
 use askama::Template;
@@ -26,7 +24,6 @@ use http::{HeaderMap, Uri};
 use serde_json::{Value, json};
 
 use self::lines::{BLOCKS, DATES, KINDS};
-use self::preview::Preview;
 use super::details::{self, Details, STARTS};
 use super::{bank_terms, edit_show, show};
 use crate::client::error::PageError;
@@ -61,16 +58,11 @@ struct NewPage {
     is_copy: bool,
     /// The picked picture, in base64.
     picture: String,
-    preview: Option<Preview>,
-    /// A hash of the plan in the preview. A form with another plan is previewed again.
-    previewed: String,
     alert: String,
     /// The field with an error, which may be far down the form.
     wrong_field: String,
     key: String,
     bank_account: OwnBankAccountView,
-    /// Whether the cluster has addresses, ends and tax rates.
-    has_productions: bool,
     /// Always `false`: a new show has no buyers.
     asks_about_name: bool,
 }
@@ -78,28 +70,20 @@ struct NewPage {
 impl NewPage {
     async fn new(visit: &Visit, mut form_state: FormState, like: Option<Show>) -> NewPage {
         let bank_account = bank_terms::prefill(visit, &mut form_state, like.is_none()).await;
-        let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
-        let (has_productions, asks_about_name, key) = (visit.version.has_productions(), false, fresh_key());
+        let (chrome, (picture, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
+        let (asks_about_name, key) = (false, fresh_key());
         NewPage {
             is_copy: !form_state.is(NEW_EVENT, ""),
             chrome,
             form_state,
             like,
             picture,
-            preview: None,
-            previewed,
             alert,
             wrong_field,
             key,
             bank_account,
-            has_productions,
             asks_about_name,
         }
-    }
-
-    /// The released form has no days.
-    fn day_choices(&self) -> Option<Vec<(String, String)>> {
-        None
     }
 
     fn rejected(mut self, error: PageError) -> Result<Response, PageError> {
@@ -120,7 +104,7 @@ impl NewPage {
 
 fn fields() -> Vec<String> {
     let single = details::fields().into_iter().chain([LIKE, ROOM, NEW_EVENT, SAME_EVENT]).map(String::from);
-    single.chain(DATES.field_names()).chain(KINDS.field_names()).chain(BLOCKS.field_names()).collect()
+    single.chain(DATES.field_names()).collect()
 }
 
 /// `GET /sell/shows/new`. With `like=ID`, it is filled in for additional dates of that show, and with `copy=ID` for
@@ -145,11 +129,18 @@ pub async fn new(visit: Visit, uri: Uri, headers: HeaderMap) -> Result<Response,
     ok(&NewPage::new(&visit, carried.unwrap_or(form_state), like).await)
 }
 
-/// `POST /sell/shows/new`: adds a line, previews the seats, or creates the drafts.
+/// `POST /sell/shows/new`: adds a line, or creates the drafts.
 pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageError> {
     let form = upload.without(&[crate::ui::form::FILE, CARRIED]);
+    // Tickets belong to the second step. A form that has them would lose them.
+    if KINDS.field_names().chain(BLOCKS.field_names()).any(|name| !form.get(&name).is_empty()) {
+        return Err(PageError::bad(
+            "form_removed",
+            "Nothing is saved. Open “Create an event” again: it asks for the tickets in its second step",
+        ));
+    }
     if visit.is_signed_out() {
-        let fields = [fields(), terms::fields()].concat();
+        let fields = fields();
         let fields: Vec<&str> = fields.iter().map(String::as_str).collect();
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &fields))));
     }
@@ -165,7 +156,7 @@ pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageE
     };
     let mut created = Vec::new();
     match (drafts.create(&visit.api, form.get("key"), &mut created).await, created.last()) {
-        (Ok(()), _) if form.get("step") == "next" && drafts.categories.is_empty() && shown.like.is_none() => {
+        (Ok(()), _) if form.get("step") == "next" && shown.like.is_none() => {
             Ok(go(&format!("/sell/shows/{}/stock", created[0])))
         }
         (Ok(()), _) => Ok(show::back(&created[0], "created")),
@@ -195,12 +186,10 @@ async fn read(
     let zone = saved.zone_in(form)?;
     let (currency, mut first) = (presets::currency(form, &zone)?, Details::read_new(form, saved)?);
     first.0["currency"] = json!(currency.code());
-    if visit.version.has_price_meanings() {
-        first = first.with_tax_rate(form);
-    }
+    first = first.with_tax_rate(form);
     let is_renamed = shown.like.as_ref().is_some_and(|like| normalised(&like.name) != normalised(form.get("name")));
     let is_new_event = shown.is_copy || is_renamed && form.get(SAME_EVENT).is_empty();
-    if !shown.has_productions || is_new_event {
+    if is_new_event {
         first.0["productionId"] = Value::Null;
     }
     let dates = dates(form, &first, &zone)?;
@@ -216,13 +205,7 @@ async fn read(
             if like.waiting_room && !form.get(ROOM).is_empty() { Some(room_of(visit, like).await?) } else { None };
         return Ok(Some(Drafts { dates, picture, categories: Vec::new(), plan, room }));
     }
-    Ok(match stock_step::read(visit, form, currency, dates.len()).await? {
-        Ok(drafts) => Some(Drafts { dates, picture, ..drafts }),
-        Err((preview, previewed)) => {
-            (shown.preview, shown.previewed) = (Some(preview), previewed);
-            None
-        }
-    })
+    Ok(Some(Drafts { dates, picture, ..Drafts::default() }))
 }
 
 /// Returns the body that gives another date the waiting room of this one.

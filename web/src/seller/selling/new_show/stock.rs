@@ -4,18 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_intake::file::Limits;
 use holdfast_intake::plan::{self, Options, Plan};
-use holdfast_intake::price::DecimalMark;
+use holdfast_intake::price::{DecimalMark, Price};
+use holdfast_ledger::entities::{TaxRate, TaxRateError};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::CATEGORY_NAME_CHARS_MAX;
 use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
 use super::lines::{BLOCKS, KINDS};
-use super::terms::Terms;
 use crate::client::error::PageError;
-use crate::seller::selling::category::quantity_in;
+use crate::seller::selling::category::{price_in, quantity_in};
 use crate::seller::selling::days::{self, DAYS};
 use crate::seller::selling::default_names::DefaultNames;
+use crate::seller::selling::details::TAX_RATE;
 use crate::ui::form::Form;
 
 /// The tickets of each date.
@@ -34,7 +35,7 @@ struct Block<'a> {
     rows: &'a str,
     /// The name of its category if it has no section.
     unnamed: &'a str,
-    terms: Terms,
+    price: Price,
 }
 
 impl Block<'_> {
@@ -42,14 +43,14 @@ impl Block<'_> {
     fn category(&self, all: &[Block]) -> String {
         let in_section = || all.iter().filter(|other| normalised(other.section) == normalised(self.section));
         let section = if self.section.is_empty() { self.unnamed } else { self.section };
-        if in_section().all(|other| other.terms == self.terms) {
+        if in_section().all(|other| other.price == self.price) {
             return section.to_string();
         }
-        let rows: Vec<&str> = in_section().filter(|other| other.terms == self.terms).map(|other| other.rows).collect();
-        let shares_rows = in_section().any(|other| other.terms != self.terms && rows.contains(&other.rows));
+        let rows: Vec<&str> = in_section().filter(|other| other.price == self.price).map(|other| other.rows).collect();
+        let shares_rows = in_section().any(|other| other.price != self.price && rows.contains(&other.rows));
         let by_rows = format!("{section} {}", rows.join(", "));
         match shares_rows || by_rows.chars().count() > CATEGORY_NAME_CHARS_MAX {
-            true => format!("{section} at {}", self.terms.price.plain()),
+            true => format!("{section} at {}", self.price.plain()),
             false => by_rows,
         }
     }
@@ -63,23 +64,23 @@ impl Stock {
             if form.get(seats).is_empty() {
                 return Err(PageError::field(seats, "required", "Enter the seats of each row, such as 1–25"));
             }
-            let terms = Terms::read(form, price, currency, defaults.reduced)?;
+            let price = price_in(form, price, currency)?;
             blocks.push(Block {
                 fields,
                 section: form.get(section),
                 rows: form.get(rows),
                 unnamed: defaults.seats,
-                terms,
+                price,
             });
         }
         let (mut names, mut categories) = (BTreeMap::new(), Vec::new());
         for block in &blocks {
             let name = block.category(&blocks);
-            match names.insert(normalised(&name), &block.terms) {
-                None => categories.push(block.terms.category(form, &name)?),
-                Some(terms) if *terms == block.terms => {}
+            match names.insert(normalised(&name), &block.price) {
+                None => categories.push(category(form, &name, &block.price)?),
+                Some(price) if *price == block.price => {}
                 Some(_) => {
-                    let message = "Other seats of these rows have this price, but other options. Give these a section of their own";
+                    let message = "Seats at another price have this name. Give these another section";
                     return Err(PageError::field(&block.fields[0], "invalid", message));
                 }
             }
@@ -91,7 +92,7 @@ impl Stock {
             if !names.insert(normalised(name)) {
                 return Err(PageError::field(&name_field, "invalid", "Other tickets have this name. Choose another"));
             }
-            let mut category = Terms::read(form, &price, currency, defaults.reduced)?.category(form, name)?;
+            let mut category = category(form, name, &price_in(form, &price, currency)?)?;
             category["capacity"] = json!(quantity_in(form, &quantity)?);
             category[DAYS] = days::of_choice(form.get(&format!("{name_field}Days")));
             categories.push(category);
@@ -100,13 +101,24 @@ impl Stock {
     }
 }
 
+/// Returns the body of `POST /api/shows/{id}/categories` for a seated category.
+fn category(form: &Form, name: &str, price: &Price) -> Result<Value, PageError> {
+    let by_name_only = holdfast_intake::display::names_wheelchair_spaces(name);
+    let mut body = json!({ "name": name, "price": price.plain(), "byNameOnly": by_name_only });
+    if !form.get(TAX_RATE).is_empty() {
+        let invalid = |error: TaxRateError| PageError::field(TAX_RATE, "invalid", &error.to_string());
+        body[TAX_RATE] = json!(form.get(TAX_RATE).parse::<TaxRate>().map_err(invalid)?.to_string());
+    }
+    Ok(body)
+}
+
 /// Reads the blocks as the lines of a plan file, so that both accept the same ranges.
 fn plan_of(form: &Form, blocks: &[Block], currency: Currency) -> Result<Plan, PageError> {
     let Some(first) = blocks.first() else { return Ok(Plan::default()) };
     let mut table = csv::WriterBuilder::new().quote_style(csv::QuoteStyle::Always).from_writer(Vec::new());
     table.write_record(["section", "rows", "seats", "category", "price"]).map_err(|_| PageError::ours())?;
     for block in blocks {
-        let (category, price) = (block.category(blocks), block.terms.price.plain());
+        let (category, price) = (block.category(blocks), block.price.plain());
         let cells = [block.section, block.rows, form.get(&block.fields[2]), &category, &price];
         table.write_record(cells).map_err(|_| PageError::ours())?;
     }
@@ -128,9 +140,4 @@ fn plan_of(form: &Form, blocks: &[Block], currency: Currency) -> Result<Plan, Pa
         _ => &fault.message,
     };
     Err(PageError::field(field, &fault.code, message))
-}
-
-/// Returns whether a form has lines of tickets.
-pub fn is_in(form_state: &crate::ui::form::FormState) -> bool {
-    KINDS.field_names().chain(BLOCKS.field_names()).any(|name| !form_state.is(&name, ""))
 }

@@ -46,15 +46,10 @@ impl StockPage {
             alert: String::new(),
         }
     }
-
-    /// Returns the days that a line can name. `None` if the form asks neither for days nor for a shared capacity.
-    fn day_choices(&self) -> Option<Vec<(String, String)>> {
-        self.chrome.version().has_day_tickets().then(|| self.show.day_choices())
-    }
 }
 
 /// Reads the tickets of a form. Seats that the organiser has not seen yet give their preview and its hash instead.
-pub(super) async fn read(
+async fn read(
     visit: &Visit,
     form: &Form,
     currency: Currency,
