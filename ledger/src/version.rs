@@ -325,7 +325,7 @@ features! {
     KeptNames = 12,
     /// A gate's link can be replaced, and then still uploads its scans.
     ReplacedGates = 12,
-    /// An order records every kind of email that the daily limit has withheld.
+    /// An order records every kind of email that the daily limit has withheld, and that its address was rejected.
     WithheldNews = 12,
     /// The link in an email about an order opens only that order. Sessions that older links have begun end.
     OrderLinks = 12,

@@ -64,6 +64,10 @@ pub struct ReceiptView {
     /// The latest correction of the customer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub correction: Option<CorrectionView>,
+    /// Present and true on the receipt of a sale, if the order has a customer that a correction can add.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub correctable: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub refund_id: Option<RefundId>,

@@ -178,6 +178,11 @@ pub struct OrderView<'a> {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub withheld_emails: Vec<EmailKind>,
+    /// For the show's staff and for operators: present and true if the mail server has rejected an email about the order
+    /// to the buyer's present address.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub email_rejected: bool,
     /// Present and true while the order is live, if the ledger has placed it for a party on a waiting list.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]

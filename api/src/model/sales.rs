@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use holdfast_events::wire::Price;
+use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_ledger::id::{OrderId, TicketId};
@@ -56,6 +57,14 @@ pub struct SaleView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub returned: bool,
+    /// The status of a refund of this ticket that has not reached the buyer: `owed`, `requested`, `pending` or `failed`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub open_refund: Option<RefundState>,
+    /// Present and true if its show is cancelled.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub show_cancelled: bool,
     /// Present and true if a buyer had put the ticket on sale. Their own sale has a refund with the cause `resale`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]

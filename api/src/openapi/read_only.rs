@@ -17,9 +17,10 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("BrandingChange", "accent logo publicUrl sellers stripePublishableKey version"),
     (
         "BuyerEmail",
-        "awaitsCapture bankTransfer chargedBack createdAt currency exchanged expiresAt expiresInSeconds extensionsLeft externalId \
-         fromWaitingList hold id imported issuedBy language mayBeCharged mayRefund method name paymentId reason \
-         refundRequest refunded refunds serverTime status ticket tickets total userId version withheldEmails",
+        "awaitsCapture bankTransfer chargedBack createdAt currency emailRejected exchanged expiresAt expiresInSeconds \
+         extensionsLeft externalId fromWaitingList hold id imported issuedBy language mayBeCharged mayRefund method \
+         name paymentId reason refundRequest refunded refunds serverTime status ticket tickets total userId version \
+         withheldEmails",
     ),
     (
         "CategoryChange",

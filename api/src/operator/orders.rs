@@ -11,7 +11,7 @@ use holdfast_ledger::id::{Id, OrderId, UserId};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
-use http::{HeaderMap, StatusCode};
+use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use serde::de::{IntoDeserializer, value};
 use utoipa::IntoParams;
@@ -23,13 +23,15 @@ use crate::extract::paging::{LongListing, Paging};
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
 use crate::model::orders::OrderView;
+use crate::routes::order_details::OrderDetails;
+use crate::routes::order_email::withheld_emails;
 use crate::routes::orders::{respond, respond_page};
 use crate::routes::refund_part::RefundBody;
 use crate::routes::refund_requests::ReasonBody;
 use crate::routes::users::account_at;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
-use crate::wire::headers::marked;
+use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
 
 #[derive(Deserialize, IntoParams)]
@@ -48,6 +50,9 @@ pub struct PartQuery {
     /// A substring of the buyer's email address, case-insensitive, instead of `q`. The orders are then grouped by
     /// buyer.
     part: Option<String>,
+    /// Words, instead of `q` and `part`. Each must begin a word of a name in the order, of its external id, or of a
+    /// ticket's title or event, or be at least 3 characters of the buyer's email address. This reads every order.
+    words: Option<String>,
 }
 
 /// The filter of a search.
@@ -117,11 +122,14 @@ pub async fn search(
     State(app): State<App>,
     _: OperatorReader,
     QueryOf(query): QueryOf<OrdersQuery>,
-    QueryOf(PartQuery { part }): QueryOf<PartQuery>,
+    QueryOf(PartQuery { part, words }): QueryOf<PartQuery>,
     LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     if let Some(part) = part.as_deref().map(str::trim).filter(|part| !part.is_empty()) {
         return with_part(&app, &listing, part, Wanted { status: query.status()?, id: None }).await;
+    }
+    if let Some(words) = words.as_deref().map(str::trim).filter(|words| !words.is_empty()) {
+        return with_words(&app, &listing, words, Wanted { status: query.status()?, id: None }).await;
     }
     list(&app, &listing, &query, |state, wanted, after, limit| {
         let Some(id) = wanted.id else { return query::orders(state, |order| wanted.has(order), after, limit) };
@@ -145,6 +153,17 @@ async fn with_part(app: &App, listing: &Paging, part: &str, wanted: Wanted) -> R
     let search = query::EmailPart { part: &part, shown: email::shown };
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
         let mut page = query::orders_by_email_part(state, search, after, limit)?;
+        page.rows.retain(|(_, order)| wanted.has(order));
+        Ok(page)
+    };
+    let seen = listing.search_long(app, find).await?;
+    Ok(respond_page(app, listing, &seen).await)
+}
+
+/// Responds with the orders that have all `words`.
+async fn with_words(app: &App, listing: &Paging, words: &str, wanted: Wanted) -> Result<Response, ApiError> {
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let mut page = query::orders_by_words(state, words, after, limit)?;
         page.rows.retain(|(_, order)| wanted.has(order));
         Ok(page)
     };
@@ -212,8 +231,25 @@ pub async fn show(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
-    let seen = app.read(Consistency::Linearizable, |state| query::order(state, id)).await?;
-    respond(&app, StatusCode::OK, id, seen, Some(&headers)).await
+    let read = |state: &Ledger| {
+        let Some(order) = query::order(state, id)? else { return Ok(None) };
+        let emails = (withheld_emails(state, id)?, query::is_email_rejected(state, id, &order)?);
+        Ok(Some((OrderDetails::read(state, &[(id, &order)])?, emails, order)))
+    };
+    let seen = app.read(Consistency::Linearizable, read).await?;
+    let (details, emails, order) =
+        seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
+    let parts =
+        [order.deadline_ms, details.digest(), seen.extensions_max.into(), emails.0.len() as u64, emails.1.into()];
+    let tag = Tag::of(order.version).with(&parts).weak();
+    if let Some(response) = tag.not_modified(&headers, seen.index) {
+        return Ok(response);
+    }
+    let mut view = OrderView::new(id, &order, seen.time, seen.extensions_max).with(&details);
+    (view.withheld_emails, view.email_rejected) = emails;
+    let mut response = json(StatusCode::OK, &view, seen.index);
+    response.headers_mut().insert(header::ETAG, tag.value());
+    Ok(response)
 }
 
 /// `POST /api/operator/orders/:orderId/release`: ends a live lock. If an authorisation is pending, it is voided.

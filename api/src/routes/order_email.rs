@@ -7,7 +7,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::entities::OrderNews;
-use holdfast_ledger::id::OrderId;
+use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -31,7 +31,7 @@ use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::json;
-use crate::wire::shapes::IfMatchParam;
+use crate::wire::shapes::{EntityId, IfMatchParam};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
@@ -41,6 +41,13 @@ pub fn routes() -> ApiRoutes {
         .errors(&["email_not_proven not_a_guest order_cancelled order_expired payment_in_progress too_many_requests"])
         .route(routes!(withhold), Need::SignIn, Load::Exempt)
         .route(routes!(withhold_news), Need::SignIn, Load::Exempt)
+        .route(routes!(record_rejection), Need::SignIn, Load::Exempt)
+}
+
+/// Returns the emails that the daily limit has kept from an order's buyer.
+pub fn withheld_emails(state: &Ledger, id: OrderId) -> Result<Vec<EmailKind>, StoreError> {
+    let (lacks_tickets, news) = query::withheld_emails(state, id)?;
+    Ok(lacks_tickets.then_some(EmailKind::Tickets).into_iter().chain(news.into_iter().map(EmailKind::from)).collect())
 }
 
 impl OrderEmail {
@@ -145,6 +152,34 @@ async fn withhold_news(
     let news =
         news.ok_or_else(|| ApiError::bad_field("kind", "invalid", "Must be an email that follows the tickets"))?;
     let command = Command::RecordNewsWithheld { order: path_id(&id, "id")?, news, tagged: Default::default() };
+    let done = app.propose(Actor::Service(caller.0), None, command).await??;
+    Ok(json(StatusCode::OK, &serde_json::Map::new(), done.decided_at))
+}
+
+/// An email that the mail server has rejected.
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct RejectedEmail {
+    /// Its recipient. Only an email to the order's buyer is recorded.
+    #[schema(value_type = EntityId)]
+    user_id: UserId,
+}
+
+/// `POST /api/services/orders/:id/rejected-email`: records that the mail server has rejected an email about an order
+/// permanently. Requires cluster version 12.
+#[utoipa::path(
+    post, path = "/api/services/orders/{id}/rejected-email", tag = "services", security(("service" = [])),
+    request_body = RejectedEmail, responses((status = 200, description = "Recorded"))
+)]
+async fn record_rejection(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    PathText(id): PathText,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Notifications)?;
+    let RejectedEmail { user_id: user } = body.parse()?;
+    let command = Command::RecordEmailRejected { order: path_id(&id, "id")?, user, tagged: Default::default() };
     let done = app.propose(Actor::Service(caller.0), None, command).await??;
     Ok(json(StatusCode::OK, &serde_json::Map::new(), done.decided_at))
 }

@@ -154,6 +154,8 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
                 corrected_at: rfc3339(it.time_ms),
                 customer_lines: customer_lines(it.lines),
             }),
+            correctable: booking.kind == BookingKind::Sale
+                && query::has_present_customer(state, (order, &row), booking)?,
             refund_id: booking.refund,
             currency: booking.currency,
             net,

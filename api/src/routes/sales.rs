@@ -6,7 +6,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
-use holdfast_ledger::entities::{Order, Permission, RefundCause, SaleRefund};
+use holdfast_ledger::entities::{Order, Permission, RefundCause, RefundStatus, SaleRefund};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page, SaleRecord};
@@ -43,6 +43,8 @@ struct StatementLine {
     order: Order,
     is_charged_back: bool,
     is_resale: bool,
+    open_refund: Option<RefundStatus>,
+    is_show_cancelled: bool,
     category: LineCategory,
 }
 
@@ -63,6 +65,8 @@ impl StatementLine {
             refunds: refunds.iter().map(|refund| RefundView::new(refund, sale.currency)).collect(),
             charged_back: self.is_charged_back,
             returned: order.refunds.returned.contains(&self.record.ticket),
+            open_refund: self.open_refund.map(Into::into),
+            show_cancelled: self.is_show_cancelled,
             resale: self.is_resale,
             organised: self.record.sale.show.is_some_and(|show| order.shows.contains(&show)),
             sold_at: (sale.sold_ms > 0).then(|| rfc3339(sale.sold_ms)),
@@ -102,7 +106,10 @@ fn statement(
         let ticket = query::ticket(state, record.ticket)?;
         let category =
             ticket.as_ref().map(|ticket| LineCategory::read(state, &order, record.ticket, ticket)).transpose()?;
+        let show = record.sale.show.map_or(Ok(None), |show| query::show(state, show))?;
         rows.push(StatementLine {
+            open_refund: open_refund(state, &record, &order)?,
+            is_show_cancelled: show.is_some_and(|show| show.is_cancelled()),
             record,
             is_charged_back: is_charged_back(state, &order)?,
             order,
@@ -111,4 +118,11 @@ fn statement(
         });
     }
     Ok(Page { rows, next: page.next })
+}
+
+/// Returns the status of a sale's refund that is not done. A failed one comes first.
+fn open_refund(state: &Ledger, record: &SaleRecord, order: &Order) -> Result<Option<RefundStatus>, StoreError> {
+    let refunds = query::refunds_of_order(state, record.order, order)?.into_iter().map(|(_, refund)| refund);
+    let open = refunds.filter(|it| it.status != RefundStatus::Done && it.amount_of(record.ticket).is_some());
+    Ok(open.map(|it| it.status).max_by_key(|status| *status == RefundStatus::Failed))
 }

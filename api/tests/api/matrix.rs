@@ -323,6 +323,7 @@ impl Things {
             ("POST", "/api/transfers") => json!({"ticketIds": [NO_SUCH_ID]}),
             ("POST", "/api/transfers/accept" | "/api/transfers/preview") => json!({"token": "x"}),
             ("POST", "/api/tickets/{id}/admit") => json!({ "orderId": NO_SUCH_ID }),
+            ("POST", "/api/services/orders/{id}/rejected-email") => json!({"userId": "000000000000000000000000"}),
             ("POST", "/api/services/orders/{id}/withhold-news") => json!({"kind": "refund"}),
             ("POST", "/api/shows/{id}/gates") => json!({"name": "Door 1"}),
             ("POST", "/api/shows/{id}/scans") => json!({"scanId": "1", "code": "x"}),

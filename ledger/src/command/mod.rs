@@ -1351,6 +1351,13 @@ pub enum Command {
     RequireApprovedSellers {
         tagged: NoFields,
     },
+    /// Records that the mail server has rejected an email about an order to `user`. Replies `Done` or `Unchanged`.
+    /// Actor: the notifications service or operator-admin.
+    RecordEmailRejected {
+        order: OrderId,
+        user: UserId,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

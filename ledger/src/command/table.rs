@@ -242,7 +242,7 @@ impl Command {
             }
             SetVisitorQuotas(_) => since(Feature::VisitorQuotas).audited_as(Action::SetPolicy, Subject::Cluster),
             RecordEmailWithheld { .. } => since(Feature::VisitorQuotas),
-            RecordNewsWithheld { .. } => since(Feature::WithheldNews),
+            RecordNewsWithheld { .. } | RecordEmailRejected { .. } => since(Feature::WithheldNews),
             PutOrganiserWebhook { .. } => since(Feature::OrganiserWebhooks).audited_by_reply(Action::PutWebhook),
             RemoveOrganiserWebhook { webhook } => {
                 since(Feature::OrganiserWebhooks).audited_as(Action::RemoveWebhook, Subject::Webhook(*webhook))

@@ -198,6 +198,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::RecordNewsWithheld { order, news, .. } => {
             orders::record_email_withheld::news(entry, caller, *order, *news)
         }
+        Command::RecordEmailRejected { order, user, .. } => {
+            orders::record_email_withheld::rejected(entry, caller, *order, *user)
+        }
         Command::RecordEmailWithheld { order } => orders::record_email_withheld::run(entry, caller, *order),
         Command::SetShopSettings { changes, .. } => cluster::set_shop_settings::run(entry, caller, changes),
         Command::SetBranding(change) => cluster::set_branding::run(entry, caller, change),

@@ -1,6 +1,6 @@
 //! Queries about bank transfers. Empty below version 11 of the cluster.
 
-use super::bookings::{BookingRecord, customer_lines};
+use super::bookings::{BookingRecord, customer};
 use super::pages::{Cursor, List, Page, id_at_end, step};
 use super::show_orders::NameSearch;
 use super::tickets::ticket_required;
@@ -66,11 +66,6 @@ pub fn payment_request<S: Read>(
     };
     let seller = profile(state, transfer.organiser)?;
     Ok(Some(PaymentRequest { record, tickets, seller, customer: customer(state, id, order)? }))
-}
-
-fn customer<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<CustomerLine>, StoreError> {
-    let shows = Vec::from_iter(show(state, order.shows[0])?);
-    customer_lines(state, (id, order), &shows, true)
 }
 
 /// Returns an order, if it was to be paid by a bank transfer to this organiser.

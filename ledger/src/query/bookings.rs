@@ -2,8 +2,8 @@
 
 use super::pages::{Cursor, List, Page, page_between};
 use crate::entities::{
-    Booking, Category, Customer, CustomerLine, IssueMethod, Issuer, LineTerms, Order, Payment, Question, Sale, Show,
-    Ticket,
+    Booking, BookingMethod, Category, Customer, CustomerLine, IssueMethod, Issuer, LineTerms, Order, Payment, Question,
+    Sale, Show, Ticket,
 };
 use crate::id::{OrderId, TicketId, UserId};
 use crate::state::State;
@@ -131,10 +131,33 @@ pub fn receipt_customer<S: Read>(
     }
 }
 
-/// Gives a sale the present start and venue of its organised show, which may have moved since.
+/// Returns whether `CorrectReceipts` has a customer to add to the receipt of a sale.
+pub fn has_present_customer<S: Read>(
+    state: &State<S>,
+    (id, order): (OrderId, &Order),
+    sale: &Booking,
+) -> Result<bool, StoreError> {
+    let mut shows = Vec::new();
+    for show in &order.shows {
+        shows.extend(super::shows::show(state, *show)?.filter(|show| show.organiser == Some(sale.seller)));
+    }
+    Ok(!customer_lines(state, (id, order), &shows, names_its_buyer(order, sale))?.is_empty())
+}
+
+/// Returns whether the order's name is the customer of a sale that has no answers for the receipt.
+pub(crate) fn names_its_buyer(order: &Order, sale: &Booking) -> bool {
+    sale.method == BookingMethod::Invoice || order.bank_transfer().is_some()
+}
+
+/// Gives a sale the present name, start and venue of its organised show, which may have changed since.
 pub fn follow_moves<S: Read>(state: &State<S>, sale: &mut Sale) -> Result<(), StoreError> {
     let show = sale.show.map(|id| state.row::<Show>(Table::Shows, id.as_bytes())).transpose()?.flatten();
-    if let Some(Show { details, .. }) = show.filter(|show| show.organiser.is_some()) {
+    if let Some(show) = show.filter(|show| show.organiser.is_some()) {
+        if let Some(title) = show.retitled(&sale.title) {
+            sale.title = title;
+        }
+        let details = show.details;
+        sale.details.event_name = Some(details.name);
         (sale.details.starts_ms, sale.details.venue) = (Some(details.starts_ms), Some(details.venue));
         sale.zone = details.zone;
     }
@@ -167,4 +190,10 @@ pub(crate) fn customer_lines<'a, S: Read>(
         lines.extend(state.buyer_name(order.user, id)?.map(|value| CustomerLine { label: None, value }));
     }
     Ok(lines)
+}
+
+/// Returns the customer of an order of an organised show, as a payment request names them.
+pub(super) fn customer<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<CustomerLine>, StoreError> {
+    let shows = Vec::from_iter(super::shows::show(state, order.shows[0])?);
+    customer_lines(state, (id, order), &shows, true)
 }

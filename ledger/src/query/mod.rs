@@ -69,11 +69,11 @@ pub use bank_transfers::{
     PaymentRequest, account_to_pay, bank_offer_for_order, bank_transfer_of, bank_transfers, open_bank_transfers,
     payment_request,
 };
-pub(crate) use bookings::customer_lines;
 pub use bookings::{
-    BookingRecord, booking_record, bookings_are_complete, bookings_of_order, bookings_of_seller, follow_moves, issuer,
-    receipt_customer, receipt_record,
+    BookingRecord, booking_record, bookings_are_complete, bookings_of_order, bookings_of_seller, follow_moves,
+    has_present_customer, issuer, receipt_customer, receipt_record,
 };
+pub(crate) use bookings::{customer_lines, names_its_buyer};
 pub use box_office::{repayments_due, tills};
 pub use branding::{branding, logo};
 pub use contested::{early_refusal, refusal_of_newcomer, refusal_of_ticket};
@@ -134,7 +134,7 @@ pub use seating::{best_seats, segment_stock, venue_picture};
 pub use services::{earlier_progress, node_key, node_keys, progress, service_key, service_keys, shop_names, webhooks};
 pub use show_jobs::{Stake, show_job, show_jobs, stakes};
 pub use show_orders::{
-    OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_of_show,
+    OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_by_words, orders_of_show,
 };
 pub use shows::{
     ShowFilter, closed, has_section, is_section_word, organiser, picture, show, show_words, shows, shows_are_ready,
@@ -157,7 +157,8 @@ pub use transfers::{
 
 #[cfg(test)]
 mod tests;
-pub(crate) use visitors::is_replaceable;
 pub use visitors::{
-    UnpaidTickets, is_email_withheld, tickets_to_replace, unpaid_tickets, visitor_quotas, withheld_emails,
+    UnpaidTickets, is_email_rejected, is_email_withheld, tickets_to_replace, unpaid_tickets, visitor_quotas,
+    withheld_emails,
 };
+pub(crate) use visitors::{is_replaceable, rejection_key};

@@ -7,7 +7,9 @@
 use std::collections::BTreeSet;
 
 use super::answers::ticket_names;
+use super::bookings::customer;
 use super::pages::{Cursor, List, Page, id_at_end, page, step};
+use super::tickets::ticket_required;
 use crate::email;
 use crate::entities::{Order, Personal};
 use crate::entry::accounts::email_index::{SUFFIX_BYTES_MIN, search_prefixes};
@@ -48,7 +50,10 @@ impl Term {
             respelled: name_words(&other_spelling(text).unwrap_or_default()),
             is_unspaced: text.chars().any(|letter| ('\u{3040}'..='\u{d7af}').contains(&letter)),
         };
-        search.split([' ', ',']).filter(|text| !text.is_empty()).take(TERMS_MAX).map(term).collect()
+        // Names are indexed without a lone `&` or `-`. A search that has nothing else keeps it, and finds nothing.
+        let has_words = !name_words(search).is_empty();
+        let terms = search.split([' ', ',']).filter(|text| !text.is_empty()).map(term);
+        terms.filter(|term| !has_words || !term.in_name.is_empty()).take(TERMS_MAX).collect()
     }
 
     fn fits(&self, name: &BTreeSet<Vec<u8>>, address: &str) -> bool {
@@ -269,6 +274,37 @@ pub fn orders_of_show<S: Read>(
         }
     }
     Ok(Page { rows, next: rest.next().and(last) })
+}
+
+/// Returns a step of all the shop's orders that a search finds, the newest first. A term fits as in a show's search, or
+/// begins a word of the order's customer, its external id, or the title or event of one of its tickets.
+pub fn orders_by_words<S: Read>(
+    state: &State<S>,
+    search: &str,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(OrderId, Order)>, StoreError> {
+    let search = NameSearch::new(search);
+    let list = List { table: Table::Orders, prefix: &[], order: Direction::Descending };
+    step(state, &list, after, limit, |key| {
+        let id = OrderId(id_at_end(list.table, key)?);
+        let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
+        let names = || {
+            let mut names = Vec::from_iter(order.tagged.external_id.clone());
+            for line in &order.lines {
+                let ticket = ticket_required(state, line.ticket)?;
+                names.extend(ticket.details.event_name.into_iter().chain([ticket.title]));
+            }
+            names.sort_unstable();
+            names.dedup();
+            if !order.shows.is_empty() {
+                names.extend(ticket_names(state, id, &order)?);
+                names.extend(customer(state, id, &order)?.into_iter().map(|line| line.value));
+            }
+            Ok(names)
+        };
+        Ok(search.fits(state, (id, &order), names)?.then_some((id, order)))
+    })
 }
 
 fn found<S: Read>(

@@ -3,6 +3,7 @@
 use super::tickets::ticket_required;
 use crate::entities::{Order, OrderNews, OrderStatus, Show, Ticket, User, VisitorQuotas};
 use crate::id::{OrderId, ShowId, UserId};
+use crate::identity::digest;
 use crate::limits::LOCKS_PER_USER_MAX;
 use crate::state::State;
 use crate::storage::store::{Read, StoreError};
@@ -33,6 +34,19 @@ pub fn withheld_emails<S: Read>(state: &State<S>, order: OrderId) -> Result<(boo
     let keys = state.keys(Table::EmailsWithheld, order.as_bytes(), OrderNews::ALL.len() + 1)?;
     let has = |wanted: &[u8]| keys.iter().any(|key| key[..] == *wanted);
     Ok((has(order.as_bytes()), OrderNews::ALL.into_iter().filter(|news| has(&news.key(order))).collect()))
+}
+
+/// Returns the key which records that the mail server has rejected the present address of an order's buyer. Two bytes of
+/// its hash tell it from a corrected address, and are too few to identify a person.
+pub(crate) fn rejection_key<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<u8>, StoreError> {
+    let address = super::personal(state, order.user)?.map(|personal| personal.email).unwrap_or_default();
+    let hash = digest(&[&address]);
+    Ok([&id.as_bytes()[..], &[u8::MAX], &hash[..2]].concat())
+}
+
+/// Returns whether the mail server has rejected an email about an order to its buyer's present address.
+pub fn is_email_rejected<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<bool, StoreError> {
+    Ok(state.store().get(Table::EmailsWithheld, &rejection_key(state, id, order)?)?.is_some())
 }
 
 /// Returns the orders that hold tickets for a user, or for a guest's companions.

@@ -175,7 +175,8 @@ tables! {
     /// sender → [`InvitationCount`](crate::entities::InvitationCount).
     InvitationCounts = 77,
     /// order → `()`, for orders whose confirmation was not sent because of the recipient's daily limit. From
-    /// version 12 also order, [`OrderNews`](crate::entities::OrderNews) → `()`.
+    /// version 12 also order, [`OrderNews`](crate::entities::OrderNews) → `()`, and order, 255, two bytes of an
+    /// address's hash → `()` if the mail server has rejected that address.
     EmailsWithheld = 78,
     /// user → `()`, for users who were made administrators since version 6.
     Administrators = 74,

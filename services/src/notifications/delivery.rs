@@ -75,7 +75,8 @@ impl Delivery {
             Some(link) => content.locale.with(|| content.clone().for_guest(link, contact.guest_link_proves)),
             None => content.clone(),
         };
-        content.locale.scope(self.post(sending, &content, &contact.email.unwrap_or_default(), contact.verified)).await
+        let address = contact.email.unwrap_or_default();
+        content.locale.scope(self.post(sending, &content, (Some(reader), &address), contact.verified)).await
     }
 
     /// Sends the email to an address that may have no account, once and within the daily limit.
@@ -85,7 +86,7 @@ impl Delivery {
         if !matches!(content.template.limit, Limit::Always(_)) {
             content.template.limit = Limit::Always(content.template.name);
         }
-        content.locale.scope(self.post(sending, &content, address, false)).await
+        content.locale.scope(self.post(sending, &content, (None, address), false)).await
     }
 
     /// Returns whether only sellers whom an operator has approved owe this email to a buyer.
@@ -108,6 +109,10 @@ impl Delivery {
             ToBuyer::Tickets => ("withhold-email", serde_json::json!({})),
             _ => ("withhold-news", serde_json::json!({ "kind": kind })),
         };
+        self.report(order, route, body).await
+    }
+
+    async fn report(&self, order: OrderId, route: &str, body: serde_json::Value) -> Result<(), HandlerError> {
         match self.api.post::<IgnoredAny>(&format!("/api/services/orders/{order}/{route}"), &body).await {
             Ok(_) | Err(RequestError::Refused { status: 404 | 409, .. }) => Ok(()),
             Err(error) => Err(trouble(error)),
@@ -148,7 +153,7 @@ impl Delivery {
         &self,
         sending: Sending,
         content: &EmailContent,
-        address: &str,
+        (reader, address): (Option<UserId>, &str),
         is_confirmed: bool,
     ) -> Result<(), HandlerError> {
         // A guest's address is empty until they give one.
@@ -184,6 +189,9 @@ impl Delivery {
             Err(DeliveryError::Never(why)) => {
                 tracing::warn!("email {}: rejected: {why}", content.name);
                 count(content, "refused");
+                if let Some((order, reader)) = content.order.zip(reader) {
+                    self.report(order, "rejected-email", serde_json::json!({ "userId": reader })).await?;
+                }
             }
             Err(error @ (DeliveryError::Refused(_) | DeliveryError::Rejected(_))) => {
                 count(content, "waits");

@@ -14,7 +14,8 @@ const REQUESTS: &str = "authorize capture create_account create_intent email giv
 
 /// The services' reports, besides the steps of a payment.
 const REPORTS: &str = "/deployment /instances /lost-charges /lost-charges/in-transit /lost-charges/movements \
-    /lost-charges/refunded /lost-charges/report /orders/withhold-email /orders/withhold-news /payouts /problems \
+    /lost-charges/refunded /lost-charges/report /orders/rejected-email /orders/withhold-email \
+    /orders/withhold-news /payouts /problems \
     /progress /stage /test-emails /transfer-comparisons /users/link /webhooks /webhooks/disable";
 
 /// The commands that move neither a seat nor money.
@@ -24,7 +25,8 @@ const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket 
     CreateTaggedDate CreateTaggedGate DisableWebhook EnableWebhook EnterRoom EraseGuest EraseUser ForceClaimToken \
     ForgetLocks InviteStaff MessageBuyers NoteOperation OpenOrders PinApiKey PlaceSeats PreferLeaders PublishShow \
     PutOrganiserLogo PutOrganiserWebhook PutPicture PutProfile PutRoom PutTaggedProfile PutVenuePicture PutWebhook \
-    RaiseLineage RaiseVersion RecordEmailWithheld RecordLostAddress RecordNewsWithheld RecordPaymentsElsewhere \
+    RaiseLineage RaiseVersion RecordEmailRejected RecordEmailWithheld RecordLostAddress RecordNewsWithheld \
+    RecordPaymentsElsewhere \
     RecordProgress RecordProviderRate RecordTestEmail RefreshSession RegisterNodeKey RegisterServiceKey \
     RemoveOrganiserWebhook RemoveStaff RemoveWebhook ReplaceGate RequestReset RequestTestEmail RequestTickets \
     RequestVerification RequireApprovedSellers ResendOrder ResendTickets ResetPassword ResumeGuest RetireNodeKey \
@@ -51,7 +53,8 @@ pub const EXCEPTIONS: &[(&str, &str)] = &[
     ("It needs an emailed link, which no client opens", "ClaimGuest CollectGuestOrders"),
     (
         "Seeds have no webhooks, alerts, test emails, limits on emails or keys of Stripe",
-        "/orders/withhold-email /orders/withhold-news /problems /stage /test-emails /webhooks /webhooks/disable",
+        "/orders/rejected-email /orders/withhold-email /orders/withhold-news /problems \
+        /stage /test-emails /webhooks /webhooks/disable",
     ),
 ];
 

@@ -2,14 +2,14 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::entities::Permission;
+use holdfast_ledger::entities::{Order, OrderStatus, Permission, RefundReason, RefundStatus};
 use holdfast_ledger::id::{OrderId, ShowId};
 use holdfast_ledger::query::{self, Cursor, OrderSearch, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::Deserialize;
-use utoipa::IntoParams;
+use utoipa::{IntoParams, ToSchema};
 
 use super::view::{Reader, ShowOrder, permitted, respond};
 use crate::app::{App, Ledger};
@@ -19,6 +19,7 @@ use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, ThreePathTexts};
 use crate::model::held::HeldView;
 use crate::model::orders::OrderView;
 use crate::routes::door::named_order;
+use crate::routes::order_email::withheld_emails;
 use crate::routes::signed_ticket::{HeldOrder, file_name, respond_with_file};
 use crate::wire::choices;
 use crate::wire::error::ApiError;
@@ -38,6 +39,37 @@ pub struct ShowOrdersQuery {
     /// `due`: only the orders whose buyers the box office has to repay, the oldest first.
     #[param(value_type = Option<choices::RepaymentDue>, inline)]
     repayment: Option<String>,
+    /// Only the orders with this problem.
+    #[param(inline)]
+    problem: Option<OrderProblem>,
+}
+
+/// `no_email`: the buyer has a valid or cancelled ticket, and no address, a rejected one, or emails that were withheld.
+/// `refund_failed`: a refund has not reached the buyer.
+#[derive(Clone, Copy, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum OrderProblem {
+    NoEmail,
+    RefundFailed,
+}
+
+impl OrderProblem {
+    fn is_of(self, state: &Ledger, show: ShowId, (id, order): &(OrderId, Order)) -> Result<bool, StoreError> {
+        let refunds = || query::refunds_of_order(state, *id, order);
+        match self {
+            OrderProblem::RefundFailed => {
+                Ok(refunds()?.iter().any(|(_, it)| it.status == RefundStatus::Failed && it.concerns(show)))
+            }
+            OrderProblem::NoEmail => {
+                let is_unreached = query::personal(state, order.user)?.is_none_or(|it| it.email.is_empty())
+                    || query::is_email_rejected(state, *id, order)?
+                    || !withheld_emails(state, *id)?.is_empty();
+                Ok(is_unreached
+                    && (order.status == OrderStatus::Complete
+                        || refunds()?.iter().any(|(_, it)| it.reason == RefundReason::Cancellation)))
+            }
+        }
+    }
 }
 
 /// `GET /api/shows/:id/orders`: returns the complete and refunded orders of a show, the newest first, each with its
@@ -64,6 +96,9 @@ pub async fn show_orders(
     if external_id.is_some() && (only_due || !typed.is_empty()) {
         return Err(ApiError::bad_field("externalId", "ambiguous", "Give externalId without q and repayment"));
     }
+    if asked.problem.is_some() && !typed.is_empty() {
+        return Err(ApiError::bad_field("problem", "ambiguous", "Give problem without q"));
+    }
     permitted(&app, &caller, show, Permission::FindOrders).await?;
     let (number, reader) = (named_order(typed), Reader::new(show, &caller));
     let named = listing.read_first(&app, |state| Named::read(state, reader, typed, number)).await?;
@@ -88,8 +123,13 @@ pub async fn show_orders(
             None if only_due => query::repayments_due(state, show, after, limit)?,
             None => query::orders_of_show(state, &search, after, limit)?,
         };
-        let rows = rows.into_iter().map(|row| ShowOrder::read(state, reader, row)).collect::<Result<_, _>>()?;
-        Ok(Page { rows, next })
+        let mut found = Vec::new();
+        for row in rows {
+            if asked.problem.map_or(Ok(true), |problem| problem.is_of(state, show, &row))? {
+                found.push(ShowOrder::read(state, reader, row)?);
+            }
+        }
+        Ok(Page { rows: found, next })
     };
     let seen = listing.search_long(&app, find).await?;
     Ok(listing.respond(&seen, |order| order.view(seen.time, seen.extensions_max)))

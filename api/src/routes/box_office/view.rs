@@ -22,6 +22,7 @@ use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::session::Caller;
 use crate::model::orders::{EmailKind, OrderView};
 use crate::routes::order_details::OrderDetails;
+use crate::routes::order_email::withheld_emails;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::headers::{Tag, json, marked};
 
@@ -94,6 +95,7 @@ pub struct ShowOrder {
     may_refund: bool,
     awaits_capture: bool,
     withheld_emails: Vec<EmailKind>,
+    email_rejected: bool,
     /// Whether the reader has left the staff.
     hides_people: bool,
 }
@@ -143,10 +145,9 @@ impl ShowOrder {
         let may_refund = organiser.map_or(Ok(false), |it| query::may(state, principal, it, Permission::Refunds))?;
         let payment = order.payments.last().map_or(Ok(None), |id| query::payment(state, *id))?;
         let awaits_capture = payment.is_some_and(|payment| !payment.is_captured());
-        let (lacks_tickets, news) = query::withheld_emails(state, id)?;
-        let tickets = lacks_tickets.then_some(EmailKind::Tickets);
         Ok(ShowOrder {
-            withheld_emails: tickets.into_iter().chain(news.into_iter().map(EmailKind::from)).collect(),
+            withheld_emails: withheld_emails(state, id)?,
+            email_rejected: query::is_email_rejected(state, id, &order)?,
             id,
             order,
             details,
@@ -195,6 +196,7 @@ impl ShowOrder {
         view.may_refund = self.may_refund;
         view.awaits_capture = self.awaits_capture;
         view.withheld_emails.clone_from(&self.withheld_emails);
+        view.email_rejected = self.email_rejected;
         if self.hides_people {
             (view.name, view.email, view.issued_by, view.refund_request) = (None, None, None, None);
         }
@@ -253,8 +255,8 @@ pub async fn respond_to_staff(
     let seen =
         app.read(Consistency::Linearizable, |state| ShowOrder::on_all_dates(state, caller.principal(), id)).await?;
     let Some(found) = &seen.value else { return Ok(None) };
-    let ShowOrder { own, codes, email, issued_by, may_refund, withheld_emails, .. } = found;
-    let for_staff = codec::encode(&(own, codes, email, issued_by, may_refund, withheld_emails));
+    let ShowOrder { own, codes, email, issued_by, may_refund, withheld_emails, email_rejected, .. } = found;
+    let for_staff = codec::encode(&(own, codes, email, issued_by, may_refund, withheld_emails, email_rejected));
     let parts = [found.order.deadline_ms, found.details.digest(), seen.extensions_max.into(), xxh3_64(&for_staff)];
     let tag = Tag::of(found.order.version).with(&parts).weak();
     if let Some(response) = tag.not_modified(headers, seen.index) {

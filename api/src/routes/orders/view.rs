@@ -65,6 +65,7 @@ impl<'a> OrderView<'a> {
             charged_back: false,
             awaits_capture: false,
             withheld_emails: Vec::new(),
+            email_rejected: false,
             from_waiting_list: false,
             imported: order.is_imported(),
             exchanged: exchanged(order),

@@ -4,13 +4,15 @@
 //! The order gets a new version, so that its open page tells the buyer.
 //!
 //! Since version 12, `RecordNewsWithheld` records the same of a later email, for the show's staff.
+//! `RecordEmailRejected` records that the mail server has rejected an email to the order's buyer.
 //!
-//! Stories: "emails are limited by sender", "an order records each kind of withheld email".
+//! Stories: "emails are limited by sender", "an order records each kind of withheld email",
+//! "an order records its rejected address".
 
 use crate::entities::{OrderNews, OrderStatus};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
-use crate::id::OrderId;
+use crate::id::{OrderId, UserId};
 use crate::outcome::{Refusal, Reply};
 use crate::query;
 use crate::storage::store::Write;
@@ -35,5 +37,17 @@ pub(crate) fn news<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId,
         return unchanged();
     }
     entry.state.mark(Table::EmailsWithheld, &news.key(id))?;
+    Ok(Reply::Done)
+}
+
+pub(crate) fn rejected<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, user: UserId) -> Decided {
+    caller.operator_or_notifications()?;
+    let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
+    // Sellers and the holders of transferred tickets get emails about an order too.
+    if order.user != user || query::is_email_rejected(entry.state, id, &order)? {
+        return unchanged();
+    }
+    let key = query::rejection_key(entry.state, id, &order)?;
+    entry.state.mark(Table::EmailsWithheld, &key)?;
     Ok(Reply::Done)
 }

@@ -6,9 +6,7 @@
 //!
 //! Stories: "a receipt keeps its customer", "staff correct a receipt".
 
-use crate::entities::{
-    Booking, BookingKind, BookingMethod, Customer, CustomerCorrection, CustomerFields, CustomerLine, Order,
-};
+use crate::entities::{Booking, BookingKind, Customer, CustomerCorrection, CustomerFields, CustomerLine, Order};
 use crate::entry::Entry;
 use crate::id::{ID_BYTES, OrderId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
@@ -76,7 +74,7 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<Vec<CustomerLine>, StoreError> {
         order.shows.iter().try_for_each(|show| self.show_required(*show).map(drop))?;
         let shows = order.shows.iter().filter_map(|show| self.cached.shows.peek(*show.as_bytes()));
-        let uses_name = sale.method == BookingMethod::Invoice || order.bank_transfer().is_some();
+        let uses_name = query::names_its_buyer(order, sale);
         query::customer_lines(
             self.state,
             (id, order),

@@ -992,6 +992,11 @@ fn about_settings() -> BoxedStrategy<Command> {
             })
         }),
         order().prop_map(|order| Command::RecordEmailWithheld { order }),
+        (order(), user()).prop_map(|(order, user)| Command::RecordEmailRejected {
+            order,
+            user,
+            tagged: Default::default()
+        }),
         (order(), proptest::sample::select(holdfast_ledger::entities::OrderNews::ALL.to_vec()))
             .prop_map(|(order, news)| Command::RecordNewsWithheld { order, news, tagged: Default::default() }),
         order().prop_map(|order| Command::RecordLostAddress {

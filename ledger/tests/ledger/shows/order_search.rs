@@ -114,6 +114,24 @@ fn finding_an_order_reads_as_many_rows_among_30_000_as_among_3_000() {
 }
 
 #[test]
+fn a_name_with_signs_is_found_as_it_was_entered() {
+    let mut shop = Shop::with_show(10, 10);
+    let names = ["Müller & Söhne GmbH", "Grundschule am Park - Klasse 4b"];
+    for name in names {
+        let item = IssueItem { stock: IssueStock::Best(Some(shop.standing)), price_name: None, price_seen: None };
+        let issue =
+            Issue { show: shop.show, items: vec![item], method: IssueMethod::Cash, name: name.into(), email: None };
+        let command = (shop.seller.clone(), Command::IssueTickets(Box::new(issue)));
+        shop.apply(vec![command]).remove(0).expect("the ticket is issued");
+    }
+    for (text, count) in [(names[0], 1), (names[1], 1), ("&", 0)] {
+        let in_show = query::orders_of_show(&shop.state, &prepared(&shop.state, shop.show, text), None, PAGE_ROWS);
+        let in_shop = query::orders_by_words(&shop.state, text, None, PAGE_ROWS);
+        assert_eq!([in_show, in_shop].map(|page| page.unwrap().rows.len()), [count; 2], "{text}");
+    }
+}
+
+#[test]
 fn the_pages_of_a_search_have_each_order_once() {
     let mut shop = Shop::with_show(10, 100);
     shop.issue_to_guests(0..100);

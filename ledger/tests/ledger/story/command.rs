@@ -83,8 +83,8 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         }
         "shop" => super::branding::settings(&mut arguments),
         "brand" | "logo" => super::branding::parse(&line.name, &mut arguments)?,
-        "provider" | "provider_rate" | "emailed" | "quota" | "invitations" | "withhold" | "reconciled"
-        | "lost_address" | "lost_charge" | "settle" | "prefer" => {
+        "provider" | "provider_rate" | "emailed" | "quota" | "invitations" | "withhold" | "reject_email"
+        | "reconciled" | "lost_address" | "lost_charge" | "settle" | "prefer" => {
             super::deployment::parse(&line.name, &mut arguments, story)?
         }
         "send" | "accept" | "take_back" | "resell" | "unlist" => {

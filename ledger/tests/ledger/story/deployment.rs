@@ -6,6 +6,7 @@
 //! | `provider elsewhere` | records that a node leaves payments to a service |
 //! | `payments: lost_charge pi_1 o1 2000`, `payments: reconciled 2` | a charge in US cents that a restore lost; the end of the comparison |
 //! | `invitations 2 [50]`, `withhold o1 [refund]` | sets a sender's invitations and an address's share; withholds an order's email |
+//! | `reject_email o1 bob` | records that the mail server has rejected an email about an order |
 //! | `emailed 1 3 [0]` | the emails of events 1 to 3, in lineage 0, are done |
 //! | `prefer "1,2"`, `prefer none` | names the nodes that should lead |
 //! | `settle pi_1 refunding\|refunded\|kept` | decides about a lost charge |
@@ -62,6 +63,11 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 None => Command::RecordEmailWithheld { order },
             }
         }
+        "reject_email" => Command::RecordEmailRejected {
+            order: OrderId(story.names.id(&first)?),
+            user: holdfast_ledger::id::UserId(story.names.id(arguments.next_pos().ok_or("to whom?")?)?),
+            tagged: Default::default(),
+        },
         "reconciled" => Command::RecordReconciled { lineage: first.parse()? },
         "lost_address" => Command::RecordLostAddress {
             order: OrderId(story.names.id(&first)?),

@@ -80,6 +80,10 @@ pub const CLUSTER: Topic = Topic {
         step("RecordEmailWithheld", 2, |w| {
             Some((NOTIFICATIONS, RecordEmailWithheld { order: w.order(|it| it.status == OrderStatus::Complete)?.0 }))
         }),
+        step("RecordEmailRejected", 1, |w| {
+            let (order, row) = w.order(|it| it.status == OrderStatus::Complete)?;
+            Some((NOTIFICATIONS, RecordEmailRejected { order, user: row.user, tagged: none() }))
+        }),
         step("RecordNewsWithheld", 1, |w| {
             let (order, _) = w.order(|it| matches!(it.status, OrderStatus::Complete | OrderStatus::Refunded))?;
             let news = w.any(holdfast_ledger::entities::OrderNews::ALL);
