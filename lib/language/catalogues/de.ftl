@@ -1457,6 +1457,7 @@ email-refunding-card-paid-do = Wir erstatten { $amount } auf das Zahlungsmittel,
 email-money-goes-back-person = Das Geld geht an die Person zurück, die Ihre Tickets bezahlt hat.
 moved = Verlegt
 email-event-now-takes-place = Diese Veranstaltung findet nun am { $time } statt. Ort: { $place }. Alle Tickets bleiben gültig.
+email-event-now-begins-days = Diese Veranstaltung beginnt nun am { $time }. Ort: { $place }. Alle Tickets bleiben gültig. Ihre Tagestickets gelten für { $days }.
 email-it-was-name = Bisher hieß sie „{ $name }“.
 email-on-at = Bisher: { $start }, { $place }.
 email-it-was-on-start = Bisheriger Termin: { $start }.

@@ -1450,6 +1450,7 @@ email-refunding-card-paid-do = We are refunding { $amount } the way that you pai
 email-money-goes-back-person = The money goes back to the person who paid for your tickets.
 moved = Moved
 email-event-now-takes-place = This event now takes place on { $time }, at { $place }. All tickets stay valid.
+email-event-now-begins-days = This event now begins on { $time }, at { $place }. All tickets stay valid. Your day tickets are for { $days }.
 email-it-was-name = It was “{ $name }”.
 email-on-at = It was on { $start }, at { $place }.
 email-it-was-on-start = It was on { $start }.

@@ -1461,6 +1461,7 @@ email-refunding-card-paid-do = Reembolsamos { $amount } al medio de pago que usa
 email-money-goes-back-person = El dinero se devuelve a quien pagó tus entradas.
 moved = Reprogramado
 email-event-now-takes-place = Este evento se celebra ahora el { $time }, en { $place }. Todas las entradas siguen siendo válidas.
+email-event-now-begins-days = Este evento empieza ahora el { $time }, en { $place }. Todas las entradas siguen siendo válidas. Tus entradas de día son para: { $days }.
 email-it-was-name = Antes se llamaba «{ $name }».
 email-on-at = Antes era el { $start }, en { $place }.
 email-it-was-on-start = Antes era el { $start }.

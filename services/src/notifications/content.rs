@@ -80,6 +80,8 @@ pub(super) struct EmailLine {
     pub(super) price: String,
     /// The ticket whose code belongs to this line. A ticket that its seller sends has none.
     pub(super) code_of: Option<TicketId>,
+    /// The days of a day ticket.
+    pub(super) days: Option<String>,
 }
 
 /// A show, named once, and its tickets.
@@ -293,7 +295,7 @@ impl EmailContent {
 
     /// Adds a name and its value below the tickets.
     pub(super) fn line(mut self, title: impl Into<String>, value: impl Into<String>) -> EmailContent {
-        self.lines.push(EmailLine { title: title.into(), price: value.into(), code_of: None });
+        self.lines.push(EmailLine { title: title.into(), price: value.into(), code_of: None, days: None });
         self
     }
 

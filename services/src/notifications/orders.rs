@@ -147,8 +147,8 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
     let (mut groups, mut first) = (Vec::<Group>::new(), None);
     for (id, details, price) in tickets {
         first.get_or_insert_with(|| details.event_and_day());
-        let line =
-            EmailLine { title: details.short_name(), price, code_of: (!details.is_sent_by_seller()).then_some(id) };
+        let code_of = (!details.is_sent_by_seller()).then_some(id);
+        let line = EmailLine { title: details.short_name(), price, code_of, days: details.named_days() };
         let own = Group::of(details);
         match groups.iter_mut().find(|group| group.is_same_show(&own)) {
             Some(group) => group.lines.push(line),

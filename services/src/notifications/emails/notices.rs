@@ -240,11 +240,18 @@ fn moved(
     listed: Purchase,
     now_ms: u64,
 ) -> EmailContent {
-    let content = begin(MOVED, about, notice, t!("moved"), &listed).says(t!(
-        "email-event-now-takes-place",
-        time = show.time(show.starts_at),
-        place = facts.with_city(&show.venue)
-    ));
+    let (time, place) = (show.time(show.starts_at), facts.with_city(&show.venue));
+    let mut days: Vec<&str> = Vec::new();
+    for own in listed.groups.iter().flat_map(|group| &group.lines).filter_map(|line| line.days.as_deref()) {
+        if !days.contains(&own) {
+            days.push(own);
+        }
+    }
+    let news = match days.is_empty() {
+        true => t!("email-event-now-takes-place", time, place),
+        false => t!("email-event-now-begins-days", time, place, days = days.join("; ")),
+    };
+    let content = begin(MOVED, about, notice, t!("moved"), &listed).says(news);
     let content = match &facts.moved {
         Some(was) => {
             let name = (was.name != show.name).then(|| t!("email-it-was-name", name = was.name));

@@ -107,6 +107,20 @@ async fn the_newest_email_is_true_after_a_move_back_and_after_a_cancellation() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_move_tells_the_holder_of_a_day_ticket_their_own_day() {
+    let routes = Routes::with_buyer("Quartet");
+    hold(&routes);
+    announce(&routes, 30, 8, "");
+    let day = json!({ "number": 2, "date": "2031-04-09", "startsAt": "2031-04-09T05:00:00.000Z" });
+    routes.change_ticket(json!({ "days": [2], "dayTimes": [day] }));
+    let (post, mut running) = started(&routes).await;
+    running.publish(&notice(30, JobKind::Move, payer())).await;
+    running.has_handled_all().await;
+    let text = &sentences(&post, "show-moved.")[0];
+    assert!(text.contains("begins on Tue 8 Apr 2031") && text.contains("day tickets are for Wed 9 Apr"), "{text}");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_reminder_goes_only_to_somebody_who_still_holds_a_ticket() {
     let routes = Routes::with_buyer("Quartet");
     let (post, mut running) = started(&routes).await;
