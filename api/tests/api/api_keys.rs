@@ -9,9 +9,8 @@ use serde_json::{Value, json};
 
 const KEYS: &str = "/api/users/me/keys";
 
-/// Creates a key of this user. A new cluster raises its version a moment after its start, and knows no keys before.
+/// Creates a key of this user.
 async fn key(user: &mut Client, scopes: &[&str]) -> TestResponse {
-    user.until(KEYS, |response| response.status == 200).await;
     user.post(KEYS, json!({"name": "Box office", "scopes": scopes})).await.is(201)
 }
 

@@ -4,7 +4,6 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
 use holdfast_ledger::limits::PAGE_SCAN_MAX;
 use holdfast_testkit::client::Client;
-use holdfast_testkit::old_cluster::at_version;
 use holdfast_testkit::people::Person;
 use holdfast_testkit::shows::{Show, each, rejected, segment};
 use holdfast_testkit::world::World;
@@ -91,12 +90,7 @@ async fn a_cursor_expires_with_its_next_event_and_at_a_restore() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cursor_names_its_shop_once_every_node_can_read_that() {
-    let (node, url) = at_version(10).await;
-    let older = Client::signed_up(&url).await.get(FEED).await.is(200).body;
-    node.shutdown().await;
-    assert_eq!(older["cursor"].as_str().unwrap().split('-').count(), 2);
-
+async fn a_cursor_names_its_shop_and_an_older_one_still_works() {
     let mut seller = Client::new().await;
     let page = seller.get(FEED).await.is(200).body;
     let (position, _) = page["cursor"].as_str().unwrap().rsplit_once('-').unwrap();

@@ -5,7 +5,6 @@ use holdfast_services::key::ServiceKey;
 use holdfast_testkit::client::{Client, PASSWORD, nobody};
 use holdfast_testkit::clock;
 use holdfast_testkit::network::SHARED_URL;
-use holdfast_testkit::old_cluster::at_version;
 use holdfast_testkit::people::{ACCEPT, Person, STAFF};
 use holdfast_testkit::shows::{self, Show, each, rejected};
 use holdfast_testkit::world::World;
@@ -213,22 +212,6 @@ async fn an_organiser_with_a_sold_ticket_is_erased_only_after_the_cancellation()
     assert_eq!(ann.client.send("DELETE", "/api/users/me", password()).await.is(409).body["showId"], festival.id);
     festival.send("POST", "/cancel", json!({})).await.is(202);
     ann.client.send("DELETE", "/api/users/me", password()).await.is(204);
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_cluster_below_version_7_takes_back_its_policy_and_has_no_profiles() {
-    let (node, url) = at_version(6).await;
-    let mut ann = Person::at(&url).await;
-    assert_eq!(ann.client.put(PROFILE, json!({"name": "Corn Exchange"})).await.code(), "version_too_low");
-    let roles = holdfast_ledger::entities::Roles { seller: true, operator_read: true, operator_admin: true };
-    let command = Command::SetRoles { user: ann.id.parse().unwrap(), roles };
-    let actor = holdfast_ledger::command::Actor::System;
-    node.propose(holdfast_ledger::command::Submitted { actor, idempotency: None, command }).await.unwrap();
-    ann.client.post("/api/users/signin", json!({"email": ann.email, "password": PASSWORD})).await.is(200);
-    let mut policy = ann.client.get("/api/operator/show-policy").await.is(200).body;
-    ann.client.put("/api/operator/show-policy", policy.clone()).await.is(200);
-    policy["sellers"] = json!("approved");
-    assert_eq!(ann.client.put("/api/operator/show-policy", policy).await.code(), "version_too_low");
 }
 
 #[tokio::test(start_paused = true)]

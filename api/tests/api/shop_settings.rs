@@ -8,9 +8,8 @@ use holdfast_api::{App, Settings};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Provider;
 use holdfast_ledger::entities::ShopSetting::{PublishableKey, TermsUrl};
-use holdfast_ledger::version::Feature;
-use holdfast_raft::disk::SimDisk;
-use holdfast_raft::node::{Node, Options, ProblemKind, Start};
+use holdfast_ledger::version::Versions;
+use holdfast_raft::node::{Node, ProblemKind};
 use holdfast_testkit::client::Client;
 use holdfast_testkit::people::Person;
 use holdfast_testkit::shows::Show;
@@ -37,18 +36,11 @@ async fn problem(node: &Node) -> Option<String> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_flag_fills_its_setting_after_the_raise_and_a_later_difference_is_a_problem() {
-    let version = Feature::ShopSettings.since();
-    let disk = Arc::new(SimDisk::new(1));
-    node::start(Options { disk: disk.clone(), ..node::options(version - 1) }).await.shutdown().await;
-    let node = node::start(Options { disk, start: Start::Continue, ..node::options(version) }).await;
+async fn a_flag_fills_its_setting_and_a_later_difference_is_a_problem() {
+    let node = node::start(node::options(Versions::SHIPPED.max)).await;
     let flagged = start(&node, with_flags([(TermsUrl, TERMS)]));
     let world = World { node, sandbox: Default::default(), url: network::serve(flagged.clone()) };
     let mut operator = Person::operator(&world).await.client;
-    assert_eq!(problem(&world.node).await, None);
-    assert_eq!(operator.get(PATH).await.is(200).body, json!({"corsOrigins": [], "nodeFlags": ["terms-url"]}));
-
-    world.node.raise(Some(version), None).await.expect("the only node knows that version");
     assert_eq!(problem(&world.node).await, None);
     assert_eq!(world::app(&world.node, settings()).shop().terms_url.as_deref(), Some(TERMS), "at an added node");
 

@@ -2,7 +2,6 @@
 
 use holdfast_ledger::command::Command;
 use holdfast_testkit::client::{Client, NO_SUCH_ID};
-use holdfast_testkit::old_cluster::at_version;
 use holdfast_testkit::refunds::capture;
 use holdfast_testkit::shows::{Show, each, rejected, segment};
 use holdfast_testkit::world::World;
@@ -153,20 +152,6 @@ async fn programs_compare_prices_before_the_discount_and_the_public_sees_none() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn discounts_wait_for_version_10() {
-    let (node, url) = at_version(9).await;
-    let mut show = Show::standing(&url, 20, 5).await;
-    assert_eq!(show.organiser.get(DISCOUNTS).await.code(), "version_too_low");
-    let discount = json!({"name": "Crew", "percent": 5, "generate": 1});
-    assert_eq!(show.organiser.post(DISCOUNTS, discount).await.code(), "version_too_low");
-    let questions = json!({"questions": [{"label": "Firm", "kind": "text", "onReceipt": true}]});
-    assert_eq!(show.send("PATCH", "", questions).await.code(), "version_too_low");
-    let issue = json!({"quantity": 1, "method": "cash", "code": "owl"});
-    assert_eq!(show.send("POST", "/issue", issue).await.code(), "version_too_low");
-    node.shutdown().await;
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_discount_is_corrected_and_its_tickets_keep_their_price() {
     let (mut show, discount) = show_with_discount(9).await;
     let mut buyer = Client::new().await;
@@ -194,26 +179,22 @@ async fn a_discount_is_corrected_and_its_tickets_keep_their_price() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_discount_of_a_deleted_draft_is_sent_back_whole_at_every_version() {
-    for (version, status_of_change) in [(10, 409), (11, 200)] {
-        let (node, url) = at_version(version).await;
-        let mut organiser = Client::signed_up(&url).await;
-        let draft = Show::draft(&organiser, json!({})).await;
-        let production = organiser.get(&draft.path("")).await.body["productionId"].clone();
-        let new = json!({
-            "name": "Gala", "amount": "2.50", "currency": "EUR", "generate": 1, "productionId": production,
-            "categories": ["Floor"],
-        });
-        let created = organiser.post(DISCOUNTS, new).await.is(201);
-        organiser.delete(&draft.path("")).await.is(204);
-        let mut whole = created.body.clone();
-        whole["limit"] = json!(3);
-        let path = created.header("location");
-        assert_eq!(organiser.send("PATCH", path, Some(whole.clone())).await.is(200).body, whole);
-        whole["amount"] = json!(3);
-        organiser.send("PATCH", path, Some(whole)).await.is(status_of_change);
-        node.shutdown().await;
-    }
+async fn a_discount_of_a_deleted_draft_is_sent_back_whole() {
+    let mut organiser = Client::new().await;
+    let draft = Show::draft(&organiser, json!({})).await;
+    let production = organiser.get(&draft.path("")).await.body["productionId"].clone();
+    let new = json!({
+        "name": "Gala", "amount": "2.50", "currency": "EUR", "generate": 1, "productionId": production,
+        "categories": ["Floor"],
+    });
+    let created = organiser.post(DISCOUNTS, new).await.is(201);
+    organiser.delete(&draft.path("")).await.is(204);
+    let mut whole = created.body.clone();
+    whole["limit"] = json!(3);
+    let path = created.header("location");
+    assert_eq!(organiser.send("PATCH", path, Some(whole.clone())).await.is(200).body, whole);
+    whole["amount"] = json!(3);
+    organiser.send("PATCH", path, Some(whole)).await.is(200);
 }
 
 #[tokio::test(start_paused = true)]

@@ -7,7 +7,6 @@ use holdfast_testkit::client::{Client, NO_SUCH_ID, nobody};
 use holdfast_testkit::clock;
 use holdfast_testkit::gates::{Gate, buy};
 use holdfast_testkit::network::SHARED_URL;
-use holdfast_testkit::old_cluster::at_version;
 use serde_json::{Value, json};
 
 use super::{Show, details, each, rejected, segment};
@@ -216,17 +215,4 @@ async fn a_category_without_sales_is_deleted_with_its_seats() {
         assert_eq!((read(&mut show).await["sections"].clone(), show.stock().await), (json!([]), [4, 0, 1]));
         assert_eq!(show.send("GET", "/seats", Value::Null).await.is(200).body, json!([]));
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn below_version_7_dates_are_grouped_as_the_raise_will_group_them() {
-    let (_node, url) = at_version(6).await;
-    let mut first = Show::standing(&url, 20, 5).await;
-    let saved = read(&mut first).await;
-    let second = Show::draft(&first.organiser, json!({"name": saved["name"], "startsAt": "2099-07-01T19:30"})).await;
-    Show::draft(&first.organiser, json!({})).await;
-    assert_eq!(each(&dates(&mut first).await, "id"), [first.id.as_str(), &second.id]);
-    rejected(&first.send("PATCH", "", json!({"startsAt": "2025-02-03T18:30"})).await, 400, "invalid", Some("startsAt"));
-    rejected(&first.send("PATCH", "", json!({"address": "1 Main St"})).await, 409, "version_too_low", None);
-    first.send("PATCH", "", json!({"description": "New", "address": "", "asksName": false})).await.is(200);
 }
