@@ -62,7 +62,7 @@ export interface TicketUpdated {
 
 /** A buyer locked tickets. */
 export interface OrderCreated {
-  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  /** Present once a bank transfer was requested for the order. */
   bankTransfer?: {
     payBy: string;
     /** The creditor reference (ISO 11649) that the buyer gives their bank. */
@@ -75,16 +75,16 @@ export interface OrderCreated {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
-  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
-  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  /** In `order:refunded`, the refund that has caused it. */
   refund?: {
     /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
     channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
@@ -100,7 +100,7 @@ export interface OrderCreated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
@@ -108,13 +108,13 @@ export interface OrderCreated {
   ticket?: {
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   }>;
   /** The buyer. */
@@ -125,7 +125,7 @@ export interface OrderCreated {
 
 /** An order ended without a sale. Its tickets are free again. */
 export interface OrderCancelled {
-  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  /** Present once a bank transfer was requested for the order. */
   bankTransfer?: {
     payBy: string;
     /** The creditor reference (ISO 11649) that the buyer gives their bank. */
@@ -138,16 +138,16 @@ export interface OrderCancelled {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
-  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
-  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  /** In `order:refunded`, the refund that has caused it. */
   refund?: {
     /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
     channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
@@ -163,7 +163,7 @@ export interface OrderCancelled {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
@@ -171,13 +171,13 @@ export interface OrderCancelled {
   ticket?: {
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   }>;
   /** The buyer. */
@@ -225,7 +225,7 @@ export interface PaymentCreated {
 
 /** An order changed: it has a new deadline or new codes, its payment has begun, or its buyer has asked for a refund. */
 export interface OrderUpdated {
-  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  /** Present once a bank transfer was requested for the order. */
   bankTransfer?: {
     payBy: string;
     /** The creditor reference (ISO 11649) that the buyer gives their bank. */
@@ -238,16 +238,16 @@ export interface OrderUpdated {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
-  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
-  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  /** In `order:refunded`, the refund that has caused it. */
   refund?: {
     /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
     channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
@@ -263,7 +263,7 @@ export interface OrderUpdated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
@@ -271,13 +271,13 @@ export interface OrderUpdated {
   ticket?: {
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   }>;
   /** The buyer. */
@@ -288,7 +288,7 @@ export interface OrderUpdated {
 
 /** An order was paid. Its tickets are sold. */
 export interface OrderCompleted {
-  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  /** Present once a bank transfer was requested for the order. */
   bankTransfer?: {
     payBy: string;
     /** The creditor reference (ISO 11649) that the buyer gives their bank. */
@@ -301,16 +301,16 @@ export interface OrderCompleted {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
-  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
-  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  /** In `order:refunded`, the refund that has caused it. */
   refund?: {
     /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
     channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
@@ -326,7 +326,7 @@ export interface OrderCompleted {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
@@ -334,13 +334,13 @@ export interface OrderCompleted {
   ticket?: {
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   }>;
   /** The buyer. */
@@ -351,7 +351,7 @@ export interface OrderCompleted {
 
 /** An expired order is complete after all: a late payment found its tickets still free. */
 export interface OrderReinstated {
-  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  /** Present once a bank transfer was requested for the order. */
   bankTransfer?: {
     payBy: string;
     /** The creditor reference (ISO 11649) that the buyer gives their bank. */
@@ -364,16 +364,16 @@ export interface OrderReinstated {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
-  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
-  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  /** In `order:refunded`, the refund that has caused it. */
   refund?: {
     /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
     channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
@@ -389,7 +389,7 @@ export interface OrderReinstated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
@@ -397,13 +397,13 @@ export interface OrderReinstated {
   ticket?: {
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   }>;
   /** The buyer. */
@@ -668,7 +668,7 @@ export interface LinePassed {
 
 /** Money of an order was returned: all of it, or a part while the order stays complete. */
 export interface OrderRefunded {
-  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  /** Present once a bank transfer was requested for the order. */
   bankTransfer?: {
     payBy: string;
     /** The creditor reference (ISO 11649) that the buyer gives their bank. */
@@ -681,16 +681,16 @@ export interface OrderRefunded {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
-  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
-  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  /** In `order:refunded`, the refund that has caused it. */
   refund?: {
     /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
     channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
@@ -706,7 +706,7 @@ export interface OrderRefunded {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
@@ -714,13 +714,13 @@ export interface OrderRefunded {
   ticket?: {
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   }>;
   /** The buyer. */
@@ -1056,7 +1056,7 @@ export interface RefundRequested {
   paymentId?: string;
   /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
   reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
   status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
@@ -1065,9 +1065,9 @@ export interface RefundRequested {
     id: string;
     showId?: string;
   }>;
-  /** Present and true if it undoes an import, so that no money has moved. Requires cluster version 11. */
+  /** Present and true if it undoes an import, so that no money has moved. */
   undoesImport?: boolean;
-  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. Requires cluster version 11. */
+  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. */
   unpaid?: boolean;
   /** The payer. */
   userId: string;
@@ -1092,7 +1092,7 @@ export interface RefundUpdated {
   paymentId?: string;
   /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
   reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
   status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
@@ -1101,9 +1101,9 @@ export interface RefundUpdated {
     id: string;
     showId?: string;
   }>;
-  /** Present and true if it undoes an import, so that no money has moved. Requires cluster version 11. */
+  /** Present and true if it undoes an import, so that no money has moved. */
   undoesImport?: boolean;
-  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. Requires cluster version 11. */
+  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. */
   unpaid?: boolean;
   /** The payer. */
   userId: string;
@@ -1167,7 +1167,7 @@ export interface ShowCancelled {
 
 /** A payer or holder is told of a cancellation, a move, a message or a reminder. */
 export interface NoticeCreated {
-  /** Present and true if `orderId` is not paid yet, and awaits a bank transfer. Each such order has a notice of its own. Requires cluster version 11. */
+  /** Present and true if `orderId` is not paid yet, and awaits a bank transfer. Each such order has a notice of its own. */
   awaitsBankTransfer?: boolean;
   /** Whether all orders behind the user's tickets cost nothing. */
   free: boolean;
@@ -1235,7 +1235,7 @@ export interface RefundRecorded {
   paymentId?: string;
   /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
   reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
   status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
@@ -1244,9 +1244,9 @@ export interface RefundRecorded {
     id: string;
     showId?: string;
   }>;
-  /** Present and true if it undoes an import, so that no money has moved. Requires cluster version 11. */
+  /** Present and true if it undoes an import, so that no money has moved. */
   undoesImport?: boolean;
-  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. Requires cluster version 11. */
+  /** Present and true if it cancels an invoice that was never paid, so that no money has moved. */
   unpaid?: boolean;
   /** The payer. */
   userId: string;
@@ -1389,7 +1389,7 @@ export interface UserResaleOffered {
 
 /** Staff have replaced tickets of a paid order with others, at the same prices. */
 export interface OrderExchanged {
-  /** Present once a bank transfer was requested for the order. Requires cluster version 11. */
+  /** Present once a bank transfer was requested for the order. */
   bankTransfer?: {
     payBy: string;
     /** The creditor reference (ISO 11649) that the buyer gives their bank. */
@@ -1402,16 +1402,16 @@ export interface OrderExchanged {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
-  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
-  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  /** In `order:refunded`, the refund that has caused it. */
   refund?: {
     /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
     channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
@@ -1427,7 +1427,7 @@ export interface OrderExchanged {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
-  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
@@ -1435,13 +1435,13 @@ export interface OrderExchanged {
   ticket?: {
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
-    /** The ticket's organised show. Since cluster version 10. */
+    /** The ticket's organised show. Older events lack it. */
     showId?: string;
   }>;
   /** The buyer. */

@@ -13,7 +13,6 @@ pub mod health;
 pub mod key;
 pub mod notifications;
 pub mod payments;
-mod versions;
 
 /// Milliseconds since the Unix epoch. A closure, so that the simulator can give each machine its own clock.
 pub type WallClock = std::sync::Arc<dyn Fn() -> u64 + Send + Sync>;

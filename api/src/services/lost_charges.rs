@@ -2,13 +2,10 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::named;
 use holdfast_events::wire::payments::lost_charges::{
-    ChargeInTransit, FoundCharge, LostChargeMovements, LostChargeRecord, LostChargeReport, LostChargeView,
+    ChargeInTransit, FoundCharge, LostChargeMovements, LostChargeRecord, LostChargeView,
 };
-use holdfast_events::wire::types::DisputeStatus;
-use holdfast_ledger::command::{self, Actor, Command, Service};
-use holdfast_ledger::entities::LostChargeStatus;
+use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
@@ -83,49 +80,8 @@ pub async fn record(
     propose(&app, &headers, Command::RecordLostCharge { intent_id, order, amount_minor, currency }).await
 }
 
-/// `POST /api/services/lost-charges/:key/refunded`: records that a lost charge was refunded. `key` is the provider's id
-/// of the charge.
-#[utoipa::path(
-    post, path = "/api/services/lost-charges/{key}/refunded", tag = "services", security(("service" = [])),
-    responses((status = 200, description = "Recorded, or already recorded"))
-)]
-pub async fn record_refunded(
-    State(app): State<App>,
-    caller: ServiceCaller,
-    PathText(intent_id): PathText,
-    headers: HeaderMap,
-) -> Result<Response, ApiError> {
-    caller.require(Service::Payments)?;
-    propose(&app, &headers, Command::SettleLostCharge { intent_id, status: LostChargeStatus::Refunded }).await
-}
-
-/// `POST /api/services/lost-charges/:key/report`: records the refunds and the dispute of a lost charge. Its status
-/// follows from them. Requires cluster version 7.
-#[utoipa::path(
-    post, path = "/api/services/lost-charges/{key}/report", tag = "services", security(("service" = [])),
-    request_body = LostChargeReport, responses((status = 200, description = "Recorded, or already recorded"))
-)]
-pub async fn report_lost_charge(
-    State(app): State<App>,
-    caller: ServiceCaller,
-    PathText(intent_id): PathText,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
-    caller.require(Service::Payments)?;
-    let LostChargeReport { found, refunds, dispute, disputed_minor, rejected } = body.parse()?;
-    let unknown = || ApiError::bad_field("dispute", "invalid", "dispute must be opened, won or lost");
-    let report = command::LostChargeReport {
-        found: found.map(|found| (found.order_id, found.amount_minor, found.currency)),
-        refunds: refunds.into_iter().map(Into::into).collect(),
-        dispute: dispute.map(|name| named::<DisputeStatus>(&name).map(Into::into).ok_or_else(unknown)).transpose()?,
-        disputed_minor,
-        rejected: rejected.map(|rejected| (rejected.refund_id, rejected.failure)),
-    };
-    propose(&app, &headers, Command::ReportLostCharge { intent_id, report: Box::new(report) }).await
-}
-
 /// `POST /api/services/lost-charges/:key/movements`: enters the refunds and disputes of a lost charge in its journal.
+/// `key` is the provider's id of the charge.
 #[utoipa::path(
     post, path = "/api/services/lost-charges/{key}/movements", tag = "services", security(("service" = [])),
     request_body = LostChargeMovements, responses((status = 200, description = "Recorded, or already recorded"))

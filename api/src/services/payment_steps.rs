@@ -1,9 +1,7 @@
 //! Reads the steps that the payments service reports, and turns them into commands.
 
 use holdfast_events::wire::named;
-use holdfast_events::wire::payments::steps::{
-    self, LostRefund, Movements, OutsideRefunds, ProviderRefunds, ResultName, Step, StepReport,
-};
+use holdfast_events::wire::payments::steps::{self, Movements, ResultName, Step, StepReport};
 use holdfast_ledger::command::{ChargeReport, Command, RefundResult};
 use holdfast_ledger::entities::{Fence, LateMoney};
 use holdfast_ledger::id::PaymentId;
@@ -15,14 +13,9 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Raw};
 
 /// The details of a step. `intent` has `intentId`, `action` has `url`, and `authorized` has `fence` and optionally
-/// `intentId`, which is recorded first if the ledger lacks it. `declined`, `capture-failed` and `refund-failed` have
-/// `failure`. `refunded-outside` has `refundedMinor`, the sum so far.
-/// `dispute` has `status`, and `fault` has `reason`. `refund-result` has `refundId`, `attempt`, `result` (`pending`,
-/// `done`, `failed` with `failure`, or `key_used`). `lost-refund` has `refundId`, `reason` and `amounts`.
-/// `outside-refunds` has the payment's `version`, `outsideMinor`, and `failure` if one of them failed.
-/// `provider-refunds` has the payment's `version`, `refunds` (each with `id`, `amountMinor`, `result` and `failure`,
-/// oldest first), and optionally `disputedMinor`, the cost of disputes about a part.
-/// `late-money` has `failure` if the money could not be refunded. `movements` has the payment's `version`, and a `report` with the charge's `refunds` and `disputes`.
+/// `intentId`, which is recorded first if the ledger lacks it. `declined` and `capture-failed` have `failure`, and
+/// `fault` has `reason`. `refund-result` has `refundId`, `attempt`, `result` (always `failed`) and `failure`.
+/// `movements` has the payment's `version`, and a `report` with the charge's `refunds` and `disputes`.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = PaymentRecord)]
 pub(super) struct RecordBody<'a> {
@@ -35,11 +28,6 @@ pub(super) struct RecordBody<'a> {
     fence: Raw<'a>,
     #[schema(value_type = Option<String>)]
     failure: Raw<'a>,
-    #[serde(borrow, rename = "refundedMinor")]
-    #[schema(value_type = Option<u64>)]
-    refunded_minor: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    status: Raw<'a>,
     #[schema(value_type = Option<String>)]
     reason: Raw<'a>,
 }
@@ -62,7 +50,10 @@ fn invalid(field: &'static str) -> ApiError {
 pub(super) fn read(name: &str, body: &JsonBody) -> Result<StepReport, ApiError> {
     let members = || body.parse::<RecordBody>();
     let text = |raw: Raw<'_>, field| fields::text(raw).map(String::from).ok_or_else(|| invalid(field));
-    let Some(step) = named(name) else { return members().and(Err(ApiError::not_found("not_found"))) };
+    // A service takes 404 for a payment that has changed, and would not log it.
+    let unknown =
+        || ApiError::bad_field("step", "invalid", "Unknown step. Run the payments service of the node's release");
+    let step: Step = named(name).ok_or_else(unknown)?;
     Ok(match step {
         Step::Intent => StepReport::Intent { intent_id: text(members()?.intent_id, "intentId")? },
         Step::Action => StepReport::Action { url: text(members()?.url, "url")? },
@@ -79,26 +70,10 @@ pub(super) fn read(name: &str, body: &JsonBody) -> Result<StepReport, ApiError> 
         Step::RetryCapture => members().map(|_| StepReport::RetryCapture {})?,
         Step::AuthorizationCancelled => members().map(|_| StepReport::AuthorizationCancelled {})?,
         Step::Voided => members().map(|_| StepReport::Voided {})?,
-        Step::RefundPending => members().map(|_| StepReport::RefundPending {})?,
-        Step::RefundFailed => StepReport::RefundFailed { failure: text(members()?.failure, "failure")? },
-        Step::Refunded => members().map(|_| StepReport::Refunded {})?,
-        Step::RefundedOutside => {
-            let sum = fields::unsigned(members()?.refunded_minor);
-            StepReport::RefundedOutside { refunded_minor: sum.ok_or_else(|| invalid("refundedMinor"))? }
-        }
-        Step::Dispute => {
-            let unknown = || ApiError::bad_field("status", "invalid", "status must be opened, won or lost");
-            let status = fields::text(members()?.status).and_then(|name| named(&name));
-            StepReport::Dispute { status: status.ok_or_else(unknown)? }
-        }
         Step::Fault => StepReport::Fault { reason: text(members()?.reason, "reason")? },
-        Step::LateMoney => StepReport::LateMoney { failure: fields::text(members()?.failure).map(String::from) },
         Step::RefundLateMoney => members().map(|_| StepReport::RefundLateMoney {})?,
         Step::RetryUnfunded => members().map(|_| StepReport::RetryUnfunded {})?,
         Step::RefundResult => StepReport::RefundResult(body.parse()?),
-        Step::LostRefund => StepReport::LostRefund(body.parse()?),
-        Step::OutsideRefunds => StepReport::OutsideRefunds(body.parse()?),
-        Step::ProviderRefunds => StepReport::ProviderRefunds(body.parse()?),
         Step::Movements => StepReport::Movements(body.parse()?),
     })
 }
@@ -125,40 +100,19 @@ pub(super) fn command(payment: PaymentId, report: StepReport) -> Result<Command,
         StepReport::RetryCapture {} => Command::RetryCapture { payment },
         StepReport::AuthorizationCancelled {} => Command::RecordAuthorizationCancelled { payment },
         StepReport::Voided {} => Command::RecordVoided { payment },
-        StepReport::LateMoney { failure } => {
-            let late = failure.map_or(LateMoney::Refunded, LateMoney::Kept);
-            Command::RecordLateMoney { payment, late, tagged: Default::default() }
-        }
         StepReport::RefundLateMoney {} => {
             Command::RecordLateMoney { payment, late: LateMoney::Refunding, tagged: Default::default() }
         }
         StepReport::RetryUnfunded {} => Command::RetryUnfundedRefund { payment, tagged: Default::default() },
-        StepReport::RefundPending {} => Command::RecordRefundPending { payment },
-        StepReport::RefundFailed { failure } => Command::RecordRefundFailed { payment, failure },
-        StepReport::Refunded {} => Command::RecordRefunded { payment },
-        StepReport::RefundedOutside { refunded_minor } => {
-            Command::RecordExternalRefund { payment, amount_refunded_minor: refunded_minor }
-        }
-        StepReport::Dispute { status } => Command::RecordDispute { payment, status: status.into() },
         StepReport::Fault { reason } => Command::RecordFault { payment, reason },
-        StepReport::RefundResult(steps::RefundResult { refund_id: refund, attempt, result, failure }) => {
-            let result = match result {
-                ResultName::Pending => RefundResult::Pending,
-                ResultName::Done => RefundResult::Done,
-                ResultName::Failed => RefundResult::Failed(failure.unwrap_or_default()),
-                ResultName::KeyUsed => RefundResult::KeyUsed,
-            };
+        StepReport::RefundResult(steps::RefundResult {
+            refund_id: refund,
+            attempt,
+            result: ResultName::Failed,
+            failure,
+        }) => {
+            let result = RefundResult::Failed(failure.unwrap_or_default());
             Command::RecordRefundResult { payment, refund, attempt, result }
-        }
-        StepReport::LostRefund(LostRefund { refund_id: refund, reason, amounts }) => {
-            Command::RecordLostRefund { payment, refund, reason: reason.into(), amounts }
-        }
-        StepReport::OutsideRefunds(OutsideRefunds { version, outside_minor, failure }) => {
-            Command::RecordOutsideRefunds { payment, version, outside_minor, failure }
-        }
-        StepReport::ProviderRefunds(ProviderRefunds { version, refunds, disputed_minor }) => {
-            let refunds = refunds.into_iter().map(Into::into).collect();
-            Command::RecordProviderRefunds { payment, version, refunds, disputed_minor }
         }
         StepReport::Movements(Movements { version, report }) => {
             let tagged = report.tagged();

@@ -255,13 +255,10 @@ fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Respon
 
 /// `POST /api/services/payments/:id/:step`: records a step at the provider, and returns the updated payment.
 ///
-/// Steps: `intent`, `action`, `authorized`, `declined`, `captured`, `capture-failed`, `voided`, `refunded`. Cluster
-/// version 2 added `retry-capture`, `authorization-cancelled`, `refund-pending`, `refund-failed`, `refunded-outside`,
-/// `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and `outside-refunds`, version 7
-/// `provider-refunds`, and version 8 `movements`, after which a payment rejects the other steps about refunds and
-/// disputes. Version 9 added `late-money` and `retry-unfunded`, and version 10 `refund-late-money`.
-/// Below those versions they return 409 `version_too_low`. The response is also 409 if the state of the
-/// payment or of the lock does not allow the step.
+/// Steps: `intent`, `action`, `authorized`, `declined`, `captured`, `capture-failed`, `retry-capture`,
+/// `authorization-cancelled`, `voided`, `fault`, `movements`, `refund-result`, `retry-unfunded` and
+/// `refund-late-money`. Any other step gets 400. The response is 409 if the state of the payment or of the lock does
+/// not allow the step.
 #[utoipa::path(
     post, path = "/api/services/payments/{id}/{step}", tag = "services", security(("service" = [])),
     params(IfMatchParam), request_body = RecordBody,

@@ -230,13 +230,18 @@ async fn if_match_holds_for_services() {
     buyer.until(&format!("/api/payments/{payment}"), |response| response.body["status"] == "captured").await;
     let mut payments = signed_by(&service_key(), url);
     let path = format!("/api/services/payments/{payment}");
-    let (dispute, opened) = (format!("{path}/dispute"), json!({"status": "opened"}));
-    let rejected = payments.with("if-match", "\"99\"").post(&dispute, opened.clone()).await.is(412);
+    let movements = format!("{path}/movements");
+    let version = payments.get(&path).await.is(200).body["version"].take();
+    let dispute = |status: &str| {
+        let disputes = json!([{"id": "du_1", "amountMinor": 500, "status": status}]);
+        json!({"version": version, "report": {"refunds": [], "disputes": disputes}})
+    };
+    let rejected = payments.with("if-match", "\"99\"").post(&movements, dispute("opened")).await.is(412);
     assert_eq!(rejected.code(), "version_mismatch");
     let tag = payments.get(&path).await.is(200).header("etag").to_string();
     let mut careful = payments.with("if-match", tag);
-    assert_eq!(careful.post(&dispute, opened).await.is(200).body["dispute"], "opened");
-    careful.post(&dispute, json!({"status": "won"})).await.is(412);
+    assert_eq!(careful.post(&movements, dispute("opened")).await.is(200).body["dispute"], "opened");
+    careful.post(&movements, dispute("won")).await.is(412);
     assert_eq!(payments.get(&path).await.is(200).body["dispute"], "opened");
 
     // A webhook has no tag, so none matches.

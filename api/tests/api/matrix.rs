@@ -302,7 +302,6 @@ impl Things {
             ("PUT", "/api/operator/room-ceiling") => json!({"passesPerSecond": 25}),
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
             ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),
-            ("POST", "/api/services/lost-charges/{key}/report") => json!({"refunds": []}),
             ("POST", "/api/services/progress") => json!({"lineage": 0, "consumers": []}),
             ("POST", "/api/services/stage") => json!({"hasLiveKey": false}),
             ("POST", "/api/services/problems") => json!({"failing": []}),

@@ -120,7 +120,7 @@ pub struct Rejection {
 }
 
 impl ChargeReport {
-    /// Returns the fields that need version 9 of the cluster.
+    /// Returns the fields that only a payment's report has.
     pub fn tagged(&self) -> command::ReportFields {
         let requests = self.refunds.iter().filter_map(|refund| refund.request.as_ref());
         let cancelled: Vec<_> = requests.filter_map(|it| Some((it.refund_id, it.show_id?))).collect();

@@ -56,7 +56,6 @@ pub struct Notice {
     /// What a cancellation owes the user, for all their orders.
     pub refunds: Vec<OwedSum>,
     /// Present and true if `orderId` is not paid yet, and awaits a bank transfer. Each such order has a notice of its own.
-    /// Requires cluster version 11.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub awaits_bank_transfer: Option<bool>,
 }

@@ -117,14 +117,13 @@ pub struct Refund {
     /// The provider's code, if the refund has failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
-    /// Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9.
+    /// Present and true if an import has made the change, and the buyer is not told of it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub silent: Option<bool>,
-    /// Present and true if it cancels an invoice that was never paid, so that no money has moved. Requires cluster
-    /// version 11.
+    /// Present and true if it cancels an invoice that was never paid, so that no money has moved.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unpaid: Option<bool>,
-    /// Present and true if it undoes an import, so that no money has moved. Requires cluster version 11.
+    /// Present and true if it undoes an import, so that no money has moved.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undoes_import: Option<bool>,
 }

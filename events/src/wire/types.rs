@@ -99,7 +99,7 @@ pub struct OrderTicket {
     #[schemars(with = "IdText")]
     pub id: TicketId,
     pub price: Price,
-    /// The ticket's organised show. Since cluster version 10.
+    /// The ticket's organised show. Older events lack it.
     #[serde(rename = "showId", default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<IdText>")]
     pub show_id: Option<ShowId>,
@@ -155,19 +155,19 @@ pub struct Order {
     /// Present from `order:completed` on, if the box office has issued the order. It then has no payment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub method: Option<super::refunds::IssueMethod>,
-    /// In `order:refunded`, the refund that has caused it. Requires cluster version 8.
+    /// In `order:refunded`, the refund that has caused it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund: Option<super::refunds::NamedRefund>,
-    /// Present and true if staff have placed the order as a hold. Requires cluster version 9.
+    /// Present and true if staff have placed the order as a hold.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<bool>,
-    /// Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9.
+    /// Present and true if an import has made the change, and the buyer is not told of it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub silent: Option<bool>,
-    /// The organiser's own id of the order, if they have given one. Requires cluster version 9.
+    /// The organiser's own id of the order, if they have given one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external_id: Option<String>,
-    /// Present once a bank transfer was requested for the order. Requires cluster version 11.
+    /// Present once a bank transfer was requested for the order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bank_transfer: Option<super::bank_transfers::BankTransfer>,
 }

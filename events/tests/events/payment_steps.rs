@@ -2,7 +2,6 @@
 
 use holdfast_events::wire::name;
 use holdfast_events::wire::payments::steps::StepReport::{self, *};
-use holdfast_events::wire::types::DisputeStatus;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -14,9 +13,8 @@ fn read<T: DeserializeOwned>(step: fn(T) -> StepReport, body: Value) -> (StepRep
 #[test]
 fn steps_have_their_released_names_and_bodies() {
     let (text, id) = (|| String::from("x"), "000000000000000100000000");
-    let refunds = json!([{"id": "re_1", "amountMinor": 5, "result": "done", "failure": null}]);
     let report = json!({"refunds": [], "disputes": null, "rejected": null});
-    let result = json!({"refundId": id, "attempt": 1, "result": "key_used", "failure": null});
+    let result = json!({"refundId": id, "attempt": 1, "result": "failed", "failure": "x"});
     for (step, (report, body)) in [
         ("intent", (Intent { intent_id: text() }, json!({"intentId": "x"}))),
         ("action", (Action { url: text() }, json!({"url": "x"}))),
@@ -28,17 +26,11 @@ fn steps_have_their_released_names_and_bodies() {
         ("retry-capture", (RetryCapture {}, json!({}))),
         ("authorization-cancelled", (AuthorizationCancelled {}, json!({}))),
         ("voided", (Voided {}, json!({}))),
-        ("refund-pending", (RefundPending {}, json!({}))),
-        ("refund-failed", (RefundFailed { failure: text() }, json!({"failure": "x"}))),
-        ("refunded", (Refunded {}, json!({}))),
-        ("refunded-outside", (RefundedOutside { refunded_minor: 5 }, json!({"refundedMinor": 5}))),
-        ("dispute", (Dispute { status: DisputeStatus::Won }, json!({"status": "won"}))),
         ("fault", (Fault { reason: text() }, json!({"reason": "x"}))),
         ("refund-result", read(RefundResult, result)),
-        ("lost-refund", read(LostRefund, json!({"refundId": id, "reason": "amount", "amounts": [5, null]}))),
-        ("outside-refunds", read(OutsideRefunds, json!({"version": 1, "outsideMinor": 5, "failure": "x"}))),
-        ("provider-refunds", read(ProviderRefunds, json!({"version": 1, "refunds": refunds, "disputedMinor": 5}))),
         ("movements", read(Movements, json!({"version": 1, "report": report}))),
+        ("retry-unfunded", (RetryUnfunded {}, json!({}))),
+        ("refund-late-money", (RefundLateMoney {}, json!({}))),
     ] {
         assert_eq!((name(report.step()).as_str(), json!(report)), (step, body));
     }

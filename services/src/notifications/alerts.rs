@@ -56,7 +56,7 @@ impl Notifications {
     pub async fn alert_operators(&self) {
         let mut incidents = BTreeMap::new();
         loop {
-            // A node that does not respond, or one of an older build, says nothing about the problems.
+            // A node that does not respond says nothing about the problems.
             match self.api.get("/api/services/problems").await {
                 Ok(list) => self.follow_problems(&mut incidents, list).await,
                 Err(_) => incidents.values_mut().for_each(|incident| incident.last_seen = Instant::now()),

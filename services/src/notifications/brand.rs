@@ -7,14 +7,13 @@ use holdfast_events::consumer::HandlerError;
 use holdfast_language::Locale;
 use serde::Deserialize;
 
-use super::lookup::found;
+use super::lookup::{found, trouble};
 use crate::client::Signed;
 
 /// How long a response is cached, in seconds.
 const CACHED_S: u64 = 60;
 /// The most logos of organisers that are cached.
 const LOGOS_MAX: usize = 256;
-const NAME: &str = "Holdfast";
 /// The pages' accent colour.
 const COLOUR: &str = "#4430c4";
 
@@ -74,11 +73,9 @@ impl BrandCache {
         if let Some((_, brand)) = cached.filter(|(read_s, _)| (*read_s..read_s + CACHED_S).contains(&now_s)) {
             return Ok(brand);
         }
-        // A node of an older build has no such route.
-        let view = found(api.get::<BrandingView>("/api/branding?consistency=stale").await)?;
-        let locale = Locale::of(view.as_ref().and_then(|view| view.languages.first()).map_or("", String::as_str));
-        let public_url = view.as_ref().and_then(|view| view.public_url.clone());
-        let (name, accent, logo) = view.map_or((NAME.into(), None, None), |view| (view.name, view.accent, view.logo));
+        let BrandingView { languages, name, accent, logo, public_url } =
+            api.get("/api/branding?consistency=stale").await.map_err(trouble)?;
+        let locale = Locale::of(languages.first().map_or("", String::as_str));
         let logo = match logo {
             Some(logo) => found(api.file(&logo.url).await)?.map(|file| (logo, file[..].into())),
             None => None,

@@ -211,7 +211,7 @@ impl ProgressStore {
         Ok(())
     }
 
-    /// Sends what is not reported yet. After a failure, and below cluster version 8, it is kept for the next time.
+    /// Sends what is not reported yet. After a failure, it is kept for the next time.
     pub(super) async fn report(&self) {
         loop {
             let Some((lineage, consumers)) = self.state().next_report() else { return };

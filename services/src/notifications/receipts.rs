@@ -204,7 +204,7 @@ impl Receipt {
     }
 }
 
-/// Returns the documents of an order that were issued at `time_ms`. A node of an older build has none.
+/// Returns the documents of an order that were issued at `time_ms`.
 pub(super) async fn issued_at(api: &Signed, order: OrderId, time_ms: u64) -> Result<Vec<Receipt>, HandlerError> {
     let receipts = found(api.get::<Vec<Receipt>>(&format!("/api/services/orders/{order}/receipts")).await)?;
     Ok(receipts.into_iter().flatten().filter(|receipt| receipt.issued_at.ms == time_ms).collect())

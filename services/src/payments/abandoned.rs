@@ -20,7 +20,6 @@ use super::provider::{CLOCK_MARGIN_S, ChargeStatus, Intent, PaymentProvider, Pro
 use super::reconcile::ReconcileError;
 use super::row::payments_of;
 use crate::client::Signed;
-use crate::versions::Versioned;
 
 /// Between two searches. Stripe allows an idle account 10,000 reads a month (<https://docs.stripe.com/rate-limits>).
 const INTERVAL: Duration = Duration::from_secs(3_600);
@@ -65,8 +64,7 @@ impl Search {
             *self = Search { lineage: deployment.lineage, ..Search::default() };
         }
         // The sandbox's charges end with its process.
-        let is_possible = provider.kind() != ProviderKind::Sandbox && deployment.tracks_charges_in_transit();
-        if !is_possible || self.due.is_some_and(|due| due > Instant::now()) {
+        if provider.kind() == ProviderKind::Sandbox || self.due.is_some_and(|due| due > Instant::now()) {
             return;
         }
         if let Err(error) = self.read_page(api, provider, deployment).await {

@@ -3,7 +3,7 @@
 //!
 //! Webhooks name the charge, and the account's events are read regularly, because a webhook may be missed. In both
 //! cases the service reads the charge, and the ledger records the refunded amount. A charge that could not be read is
-//! retried. A cluster at version 1 cannot record it; there the service writes a line to its log, for operators.
+//! retried.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,21 +16,18 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::{error, info, warn};
 
-use super::compat::late_money;
-use super::compat::refunds::{self, Refunds};
 use super::deployment::read_deployment;
 use super::journal::Reporter;
 use super::lost_charges;
 use super::payout_provider::TransferFilter;
 use super::payouts::comparison::{CompareError, Purpose, compare};
 use super::payouts::work::Round;
-use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
+use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError};
 use super::reconcile::ReconcileError;
 use super::row::{PaymentRow, lacks_failed_amount, payments_of, read_payment, report_step};
 use super::saga::Saga;
 use super::step_error::StepError;
 use crate::client::{RequestError, Signed};
-use crate::versions::Versioned;
 
 /// Types of events after which a charge is checked.
 pub const MONEY_BACK_EVENTS: &[&str] = &[
@@ -105,13 +102,6 @@ impl LastReadError {
     }
 }
 
-/// What this process has taken from the payments that need an operator.
-#[derive(Default)]
-struct TroubledRead {
-    disputes: bool,
-    failed_refunds: bool,
-}
-
 /// Checks charges that were refunded or disputed.
 pub struct AccountWatch {
     pub api: Signed,
@@ -131,7 +121,7 @@ impl AccountWatch {
     async fn run(self, mut queue: mpsc::Receiver<Hint>) {
         let (mut waiting, mut unread) = (BTreeSet::new(), LastReadError::default());
         let (mut next, mut since_s) = (Instant::now(), self.api.now_s().saturating_sub(FIRST_S));
-        let (mut troubled, mut events_due) = (TroubledRead::default(), next);
+        let (mut has_troubled, mut events_due) = (false, next);
         let mut known_events = BTreeSet::new();
         let interval = self.saga.account_interval();
         let events_interval = if self.has_webhooks { INTERVAL_WITH_WEBHOOKS } else { interval };
@@ -144,10 +134,11 @@ impl AccountWatch {
                 Ok(()) = reconciled_since.changed() => {
                     since_s = since_s.min(reconciled_since.borrow().saturating_sub(OVERLAP_S));
                     known_events.clear();
+                    has_troubled = false;
                     (next, events_due) = (Instant::now(), Instant::now());
                 }
                 () = sleep_until(next) => {
-                    self.add_troubled(&mut waiting, &mut troubled).await;
+                    has_troubled = has_troubled || self.add_troubled(&mut waiting).await;
                     if events_due <= Instant::now() {
                         since_s = self.read_events(since_s, &mut known_events, &mut waiting, &mut unread).await;
                         let is_down = matches!(unread.0, Some(ProviderError::Unreachable(_)));
@@ -181,25 +172,22 @@ impl AccountWatch {
     async fn compare_transfer(&self, transfer_id: &str) -> Result<(), CompareError> {
         let deployment = read_deployment(&self.api).await?;
         let round = Round::new(&self.api, &*self.provider, &deployment);
-        match round.filter(|round| round.compares_transfers && deployment.has_payouts) {
+        match round.filter(|_| deployment.has_payouts) {
             Some(round) => compare(&round, Purpose::Record(TransferFilter::Id(transfer_id))).await.map(drop),
             None => Ok(()),
         }
     }
 
-    /// Adds the charges whose disputes are open in the ledger, once. The issuer may have decided them while the service
-    /// was down, before the period of the first poll. When the cluster has reached version 7, it also adds those whose
-    /// failed refund has no amount.
-    async fn add_troubled(&self, waiting: &mut BTreeSet<String>, read: &mut TroubledRead) {
-        if read.disputes && read.failed_refunds {
-            return;
-        }
+    /// Adds the charges whose disputes are open in the ledger. The issuer may have decided them while the service was
+    /// down, before the period of the first poll. Also adds those whose failed refund has no amount. Returns `false` if
+    /// the ledger could not be read.
+    async fn add_troubled(&self, waiting: &mut BTreeSet<String>) -> bool {
         let path = "/api/services/payments?state=troubled";
-        let Ok(rows) = self.api.pages::<PaymentRow>(path, NEEDING_ATTENTION_MAX).await else { return };
-        let is_open = |row: &PaymentRow| !read.disputes && row.dispute == Some(DisputeStatus::Opened);
-        let wanted = rows.iter().filter(|row| is_open(row) || lacks_failed_amount(row));
-        waiting.extend(wanted.filter_map(|row| row.intent_id.clone()));
-        *read = TroubledRead { disputes: true, failed_refunds: rows.iter().any(PaymentRow::has_refund_records) };
+        let Ok(rows) = self.api.pages::<PaymentRow>(path, NEEDING_ATTENTION_MAX).await else { return false };
+        let wanted =
+            rows.into_iter().filter(|row| row.dispute == Some(DisputeStatus::Opened) || lacks_failed_amount(row));
+        waiting.extend(wanted.filter_map(|row| row.intent_id));
+        true
     }
 
     /// Adds the charges of new events, and returns the time from which the next poll reads. Polls overlap, so `known` has
@@ -256,14 +244,11 @@ impl AccountWatch {
         match rows.into_iter().find(|row| row.intent_id.as_ref() == Some(&intent.id)) {
             Some(row) => self.settle(row, intent).await,
             None => match read_deployment(&self.api).await {
-                Ok(deployment) if deployment.has_refund_records() => {
+                Ok(deployment) => {
                     let is_restored = deployment.lineage > 0 || intent.payment.is_some_and(|id| id.0.lineage() > 0);
                     !is_restored || self.report_lost(intent, None).await
                 }
-                Ok(_) if intent.standing == ChargeStatus::Refunded => {
-                    lost_charges::record_refunded(&self.api, &intent.id).await.is_ok()
-                }
-                read => read.is_ok(),
+                Err(_) => false,
             },
         }
     }
@@ -287,79 +272,28 @@ impl AccountWatch {
 
     /// Brings the ledger in line with the charge. Returns `false` if that must be retried.
     async fn settle(&self, row: PaymentRow, intent: &Intent) -> bool {
-        let is_itemised = !row.refunds.is_empty() || row.has_refund_records();
-        if is_itemised && matches!(row.status, PaymentStatus::Captured | PaymentStatus::Refunded) {
+        if matches!(row.status, PaymentStatus::Captured | PaymentStatus::Refunded) {
             return self.settle_refunds(row, intent).await;
         }
         if let Some(step) = row.next {
             self.saga.wake(row.id);
             return !is_early(&row, step, intent);
         }
-        match row.status {
-            PaymentStatus::Captured | PaymentStatus::Refunded => {}
-            PaymentStatus::CaptureFailed if intent.standing == ChargeStatus::Voided && row.takes_reports() => {
-                return self.end_authorization(&row).await;
-            }
+        match (row.status, intent.standing) {
+            (PaymentStatus::CaptureFailed, ChargeStatus::Voided) => self.end_authorization(&row).await,
             // Its void has found the money taken.
-            PaymentStatus::Voided
-                if row.has_refund_records()
-                    && matches!(intent.standing, ChargeStatus::Captured | ChargeStatus::Refunded) =>
-            {
-                return self.settle_late_money(&row, intent).await;
+            (PaymentStatus::Voided, ChargeStatus::Captured | ChargeStatus::Refunded) => {
+                self.report_lost(intent, Some(row.order_id)).await
             }
-            _ => return true,
-        }
-        if !row.takes_reports() {
-            if differs(&row, intent) {
-                error!(
-                    payment = %row.id, order = %row.order_id, disputed = intent.disputed,
-                    refunded_minor = intent.refunded_minor,
-                    "the provider has other refunds or disputes than the ledger: an operator has to look"
-                );
-            }
-            return true;
-        }
-        let back = match self.provider.money_back(intent).await {
-            Ok(back) => back,
-            Err(ProviderError::Unreachable(_)) => return false,
-            Err(why) => {
-                error!(payment = %row.id, order = %row.order_id, %why, "refunds and disputes of a charge cannot be read");
-                return true;
-            }
-        };
-        if back.refunds.iter().any(|refund| refunds::lost(&row, refund).is_some()) {
-            return self.settle_refunds(row, intent).await;
-        }
-        let (payment, order) = (row.id, row.order_id);
-        match self.record(row, back).await {
-            Ok(()) => true,
-            // The payment has changed meanwhile: it is read again.
-            Err(RequestError::Refused { status: 409, .. } | RequestError::Unreachable(_)) => false,
-            Err(why) => {
-                error!(%payment, %order, %why, "money went back at the provider, and the ledger does not take it");
-                true
-            }
+            _ => true,
         }
     }
 
-    /// Follows the refund of money that has paid for no order. Returns `false` if that must be retried.
-    async fn settle_late_money(&self, row: &PaymentRow, intent: &Intent) -> bool {
-        if row.refunds_late_money() {
-            return self.report_lost(intent, Some(row.order_id)).await;
-        }
-        let found = (!late_money::is_settled(row, intent)).then_some(row.order_id);
-        self.report_lost(intent, found).await && late_money::follow(&self.api, row, intent).await
-    }
-
-    /// Settles a charge that has refunds with ids. Returns `false` if that must be retried.
+    /// Reports the refunds and disputes of a captured payment. Returns `false` if that must be retried.
     async fn settle_refunds(&self, row: PaymentRow, intent: &Intent) -> bool {
         let (payment, order) = (row.id, row.order_id);
-        let (api, provider, intent_id) = (&self.api, &*self.provider, intent.id.as_str());
-        let synchronised = match row.takes_movements() {
-            true => Reporter { api, provider, intent_id }.synchronise(row).await,
-            false => Refunds { api, provider, intent_id }.synchronise(row).await,
-        };
-        match synchronised {
+        let reporter = Reporter { api: &self.api, provider: &*self.provider, intent_id: &intent.id };
+        match reporter.synchronise(row).await {
             Ok(row) if row.step().is_some() => self.saga.wake(payment),
             Ok(_) => {}
             Err(StepError::Fault(why)) => {
@@ -384,27 +318,6 @@ impl AccountWatch {
             Err(_) => true,
         }
     }
-
-    /// Records the differences between the ledger and the provider, if there are any.
-    async fn record(&self, mut row: PaymentRow, back: MoneyBack) -> Result<(), RequestError> {
-        let (payment, order) = (row.id, row.order_id);
-        let is_refunded = row.status == PaymentStatus::Refunded;
-        let recorded_minor = if is_refunded { row.amount_minor } else { row.refunded_minor };
-        if let Some(failure) = back.refund_failure.filter(|_| back.refunded_minor < recorded_minor) {
-            warn!(%payment, %order, %failure, "a refund came back: an operator has to look");
-            row = report_step(&self.api, payment, &StepReport::RefundFailed { failure }).await?;
-        }
-        if back.refunded_minor > row.refunded_minor && row.status == PaymentStatus::Captured {
-            let refunded_minor = back.refunded_minor;
-            info!(%payment, %order, refunded_minor, "money was given back at the provider");
-            row = report_step(&self.api, payment, &StepReport::RefundedOutside { refunded_minor }).await?;
-        }
-        if let Some(dispute) = back.dispute.filter(|dispute| row.dispute != Some(*dispute)) {
-            warn!(%payment, %order, ?dispute, "the buyer disputes the payment with the issuer");
-            report_step(&self.api, payment, &StepReport::Dispute { status: dispute }).await?;
-        }
-        Ok(())
-    }
 }
 
 /// Returns whether the ledger can record the news of a charge only after the payment's next step. A dispute may be
@@ -416,12 +329,6 @@ fn is_early(row: &PaymentRow, step: PaymentStep, intent: &Intent) -> bool {
     let is_taken = matches!(intent.standing, ChargeStatus::Captured | ChargeStatus::Refunded);
     let is_unrecorded = step == PaymentStep::Capture || step == PaymentStep::Authorize && is_taken;
     is_unrecorded || is_orphan || (intent.disputed && row.dispute.is_none())
-}
-
-/// Returns whether the provider has another refund or a dispute, in a cluster that records neither.
-fn differs(row: &PaymentRow, intent: &Intent) -> bool {
-    let refunded_minor = if row.status == PaymentStatus::Refunded { row.amount_minor } else { 0 };
-    intent.disputed || intent.refunded_minor != refunded_minor
 }
 
 #[cfg(test)]
@@ -464,22 +371,6 @@ mod tests {
         assert!(is_early(&row::requested(1), PaymentStep::Authorize, &intent(0, false)), "its refunds have failed");
         let voided = Intent { standing: ChargeStatus::Voided, ..intent(0, false) };
         assert!(!is_early(&row::requested(1), PaymentStep::Authorize, &voided));
-    }
-
-    /// A cluster at version 1 has no other record of a refund that comes back.
-    #[test]
-    fn only_refunds_unknown_to_the_ledger_or_returned_differ() {
-        let captured = PaymentRow { status: PaymentStatus::Captured, ..row::requested(1) };
-        let refunded = PaymentRow { status: PaymentStatus::Refunded, ..captured.clone() };
-        for (row, refunded_minor, disputed, expected) in [
-            (&captured, 0, false, false),
-            (&captured, 500, false, true),
-            (&captured, 0, true, true),
-            (&refunded, 1999, false, false),
-            (&refunded, 0, false, true),
-        ] {
-            assert_eq!(differs(row, &intent(refunded_minor, disputed)), expected, "{refunded_minor} {disputed}");
-        }
     }
 
     #[test]

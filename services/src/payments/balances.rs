@@ -16,7 +16,6 @@ use super::journal::{self, StandingAmounts};
 use super::provider::{Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::reconcile::{Difference, Kind};
 use super::row::{ChargeBalance, PaymentRow, RefundRow};
-use crate::versions::Versioned;
 
 /// Money of one charge that its payer waits for, or has got too much.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -144,7 +143,7 @@ pub(super) async fn unknown_failure(
     let may_be_it = |it: &RefundRow| {
         it.reference.is_none() && (it.reason == RefundReason::Provider || it.status == RefundState::Failed)
     };
-    if !row.has_refund_records() || row.journal.is_some() || row.refunds.iter().any(may_be_it) {
+    if row.journal.is_some() || row.refunds.iter().any(may_be_it) {
         return Ok(None);
     }
     let listed = provider.refunds(&intent.id, &row.currency).await?;

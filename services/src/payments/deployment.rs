@@ -1,5 +1,6 @@
 //! The cluster's decisions about payments, and whether they let this instance take a step.
 //!
+//! - **The version.** No instance takes a step in a cluster below [`SERVED_MIN`], whose refunds follow other rules.
 //! - **The provider.** An instance with play money takes no step in a cluster that has a more real provider. A Stripe
 //!   instance records Stripe when it starts, and live mode once Stripe has accepted a live charge. An instance within a node
 //!   takes no step once another node has stated that payments are taken elsewhere.
@@ -14,26 +15,39 @@ use std::time::Duration;
 
 use holdfast_events::wire::payments::deployment::{Deployment, DeploymentRecord};
 use holdfast_ledger::planted::{Bug, at_work};
+use holdfast_ledger::version::SERVED_MIN;
 use tokio::sync::{Mutex, Notify};
 use tokio::time::Instant;
 use tracing::{error, info};
 
 use super::provider::ProviderKind;
 use super::row::PaymentRow;
-use super::sandbox::INTENT_PREFIX;
 use crate::client::{RequestError, Signed};
-use crate::versions::Versioned;
 
 const PATH: &str = "/api/services/deployment";
 /// How long a response is reused. A payment of another lineage or provider ends that at once.
 const CACHE_TTL: Duration = Duration::from_secs(1);
 
-/// Reads the deployment. A node of an older release has no such route, and no such decisions.
+/// The code of the error for a cluster that is too old.
+pub(super) const VERSION_TOO_LOW: &str = "version_too_low";
+
+/// Reads the deployment.
 pub async fn read_deployment(api: &Signed) -> Result<Deployment, RequestError> {
-    match api.get(PATH).await {
-        Err(RequestError::Refused { status: 404, .. }) => Ok(Deployment::default()),
-        response => response,
+    read_from(api, PATH).await
+}
+
+/// Every request that moves money needs the deployment, so this one check keeps them all from a cluster that is too old.
+async fn read_from(api: &Signed, path: &str) -> Result<Deployment, RequestError> {
+    let deployment: Deployment = api.get(path).await?;
+    let version = deployment.cluster_version;
+    if version < SERVED_MIN {
+        let message = format!(
+            "the cluster has version {version}, and this service needs {SERVED_MIN}: upgrade the nodes, \
+             or run `holdfast cluster raise`"
+        );
+        return Err(RequestError::Refused { status: 409, code: VERSION_TOO_LOW.into(), message });
     }
+    Ok(deployment)
 }
 
 /// Returns the names by which charges belong to this shop, at least one. New charges get the first.
@@ -42,12 +56,6 @@ pub(super) fn shop_names<'a>(api: &'a Signed, deployment: &'a Deployment) -> Vec
         return vec![api.key_id()];
     }
     deployment.shop_names.iter().map(String::as_str).collect()
-}
-
-/// Returns the cluster's provider. Where the ledger does not store it, the last charge shows whether it is Stripe.
-fn provider_of(deployment: &Deployment) -> ProviderKind {
-    let is_stripes = deployment.last_intent_id.as_ref().is_some_and(|id| !id.starts_with(INTENT_PREFIX));
-    if !deployment.stores_deployment() && is_stripes { ProviderKind::StripeTest } else { deployment.provider }
 }
 
 fn agree(row: &PaymentRow, deployment: &Deployment) -> bool {
@@ -117,11 +125,7 @@ impl Gate {
         let Some(deployment) = self.deployment(Some(row), has_charge).await? else {
             return Ok(Clearance::Withheld);
         };
-        // Without a record in the ledger, every start compares again. Only older orders can have lost charges, so the
-        // others do not wait for that.
-        let is_concerned = deployment.stores_deployment() || row.order_id.0.lineage() < deployment.lineage;
-        let is_pending =
-            deployment.lineage != row.lineage || is_concerned && self.unreconciled_since(&deployment).is_some();
+        let is_pending = deployment.lineage != row.lineage || self.unreconciled_since(&deployment).is_some();
         if is_pending && !has_charge {
             self.reconciliation_wanted.notify_one();
             return Ok(Clearance::Withheld);
@@ -137,9 +141,7 @@ impl Gate {
 
     /// Records that the provider's charges were compared with the ledger of this deployment.
     pub async fn record_reconciled(&self, deployment: &Deployment) -> Result<(), RequestError> {
-        if deployment.stores_deployment() {
-            self.record(DeploymentRecord { reconciled: Some(deployment.lineage), ..Default::default() }).await?;
-        }
+        self.record(DeploymentRecord { reconciled: Some(deployment.lineage), ..Default::default() }).await?;
         self.reconciled.store(deployment.lineage, Ordering::Relaxed);
         Ok(())
     }
@@ -161,7 +163,7 @@ impl Gate {
         };
         // A live key that was given by mistake charges nothing, and can be taken back.
         let provider = if has_charge { self.kind } else { self.kind.min(ProviderKind::StripeTest) };
-        if deployment.stores_deployment() && provider > deployment.provider {
+        if provider > deployment.provider {
             let record = DeploymentRecord { provider: Some(provider), ..Default::default() };
             deployment = Arc::new(self.record(record).await?);
         }
@@ -175,7 +177,7 @@ impl Gate {
     /// restore to reconcile. That saves a round trip between nodes.
     async fn read(&self, row: Option<&PaymentRow>) -> Result<Deployment, RequestError> {
         if let Some(row) = row
-            && let Ok(local) = self.api.get::<Deployment>(&format!("{PATH}?consistency=stale")).await
+            && let Ok(local) = read_from(&self.api, &format!("{PATH}?consistency=stale")).await
             && agree(row, &local)
             && local.unreconciled_since.is_none()
         {
@@ -186,7 +188,7 @@ impl Gate {
 
     /// Records the provider's rate, once for each period in which this instance takes payments.
     async fn record_rate(&self, deployment: &Deployment) -> Result<(), RequestError> {
-        let may_record = deployment.stores_deployment() && !self.is_excluded();
+        let may_record = !self.is_excluded();
         let differs = deployment.payments_per_second != self.rate();
         if may_record && differs && !self.has_recorded_rate.load(Ordering::Relaxed) {
             self.record(DeploymentRecord { payments_per_second: Some(self.rate()), ..Default::default() }).await?;
@@ -200,7 +202,7 @@ impl Gate {
     }
 
     fn note(&self, deployment: &Deployment) {
-        let cluster = provider_of(deployment);
+        let cluster = deployment.provider;
         let is_excluded = self.kind < cluster || self.is_within_node && deployment.payments_elsewhere;
         metrics::gauge!("holdfast_payments_wrong_provider").set(u8::from(is_excluded));
         match (self.is_excluded.swap(is_excluded, Ordering::Relaxed), is_excluded) {
@@ -216,24 +218,5 @@ impl Gate {
             (true, false) => info!("this process has the cluster's payment provider again"),
             _ => {}
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use holdfast_ledger::version::Feature;
-
-    use super::*;
-
-    #[test]
-    fn the_last_charge_shows_the_provider_where_the_ledger_stores_none() {
-        let provider = |cluster_version, id: Option<&str>| {
-            provider_of(&Deployment { cluster_version, last_intent_id: id.map(String::from), ..Deployment::default() })
-        };
-        let stored = Feature::Deployment.since();
-        assert_eq!(provider(stored - 1, Some("pi_3Nx")), ProviderKind::StripeTest);
-        assert_eq!(provider(stored - 1, Some("pi_sandbox_1_1")), ProviderKind::Sandbox);
-        assert_eq!(provider(stored - 1, None), ProviderKind::Sandbox);
-        assert_eq!(provider(stored, Some("pi_3Nx")), ProviderKind::Sandbox, "an operator has gone back");
     }
 }

@@ -10,7 +10,6 @@ use holdfast_events::wire::journal::{ChargeReport, Journal, ListedDispute, Liste
 use holdfast_events::wire::payments::steps::{Movements, RefundResult, ResultName, StepReport};
 use holdfast_events::wire::refunds::{MovementKind, RefundState};
 use holdfast_events::wire::types::DisputeStatus;
-use holdfast_ledger::id::RefundId;
 use holdfast_ledger::planted::{Bug, at_work};
 use serde_json::json;
 use tracing::warn;
@@ -23,7 +22,7 @@ use super::step_error::StepError;
 use crate::client::Signed;
 
 /// How often a charge is read in a row while the ledger still changes because of it.
-pub(super) const READS_MAX: usize = 4;
+const READS_MAX: usize = 4;
 
 /// Keeps the journal of one payment up to date.
 pub(super) struct Reporter<'a> {
@@ -41,8 +40,9 @@ impl Reporter<'_> {
         let listed = match self.provider.refunds(self.intent_id, &row.currency).await {
             // A journal that opened without the list could not match the earlier bookings.
             Err(ProviderError::Refused(code)) if row.journal.is_none() => {
-                let result = refund_result(refund.id, refund.attempt, &Refund::Failed(code));
-                return Ok(report_step(self.api, row.id, &result).await?);
+                let Rejection { refund_id, attempt, failure } = rejection(refund, Some(&code));
+                let result = RefundResult { refund_id, attempt, result: ResultName::Failed, failure };
+                return Ok(report_step(self.api, row.id, &StepReport::RefundResult(result)).await?);
             }
             Err(ProviderError::Refused(code)) if refund.status == RefundState::Requested => {
                 let rejected = Some(rejection(refund, Some(&code)));
@@ -52,7 +52,7 @@ impl Reporter<'_> {
         };
         let is_pending = refund.status == RefundState::Pending;
         if is_news(row, &report(&listed, None)) || (row.journal.is_none() && (is_pending || row.dispute.is_some())) {
-            return self.send(row, self.read().await?).await;
+            return self.report_all(row).await;
         }
         if is_pending { Err(StepError::Waits) } else { self.submit(row, refund, key, listed).await }
     }
@@ -96,6 +96,11 @@ impl Reporter<'_> {
         Ok(row)
     }
 
+    /// Reports the refunds and disputes of the charge, even if it has none.
+    pub async fn report_all(&self, row: &PaymentRow) -> Result<PaymentRow, StepError> {
+        self.send(row, self.read().await?).await
+    }
+
     async fn read(&self) -> Result<ChargeReport, ProviderError> {
         let back = self.provider.money_back(&self.provider.inspect(self.intent_id).await?).await?;
         Ok(report(&back.refunds, Some(&back.disputes)))
@@ -125,7 +130,7 @@ impl Reporter<'_> {
 }
 
 /// Returns what the provider is to be sent for a refund.
-pub(super) fn request(row: &PaymentRow, refund: &RefundRow) -> Result<NewRefund, StepError> {
+fn request(row: &PaymentRow, refund: &RefundRow) -> Result<NewRefund, StepError> {
     let RefundRow { id, attempt, reason, amount_minor, show_id: show, .. } = *refund;
     let currency = row.currency.parse().map_err(|_| StepError::Fault("a currency that is none".into()))?;
     Ok(NewRefund {
@@ -133,16 +138,6 @@ pub(super) fn request(row: &PaymentRow, refund: &RefundRow) -> Result<NewRefund,
         amount_minor,
         currency,
     })
-}
-
-/// Returns the step that reports the state of an attempt, without a journal.
-pub(super) fn refund_result(refund_id: RefundId, attempt: u32, state: &Refund) -> StepReport {
-    let result = match state {
-        Refund::Pending => ResultName::Pending,
-        Refund::Arrived => ResultName::Done,
-        Refund::Failed(_) => ResultName::Failed,
-    };
-    StepReport::RefundResult(RefundResult { refund_id, attempt, result, failure: state.failure().map(String::from) })
 }
 
 fn rejection(refund: &RefundRow, failure: Option<&str>) -> Rejection {

@@ -1,24 +1,19 @@
 //! The ledger's list of lost charges: money that no order accounts for. It was captured after the backup of a restored
 //! ledger, or has arrived too late for its order.
 //!
-//! From cluster version 7, the ledger is told of all their refunds and disputes, and derives their status.
+//! The ledger is told of all their refunds and disputes, and derives their status.
 
 use holdfast_events::wire::journal::{ChargeReport, Rejection};
-use holdfast_events::wire::name;
 use holdfast_events::wire::payments::lost_charges::{
-    ChargeInTransit, FoundCharge, LostChargeMovements, LostChargeRecord, LostChargeReport, LostChargeView,
-    RejectedRefund,
+    ChargeInTransit, FoundCharge, LostChargeMovements, LostChargeRecord, LostChargeView,
 };
 use holdfast_ledger::id::OrderId;
-use serde_json::{Value, json};
+use serde_json::Value;
 
-use super::compat::outside_refunds::reported;
-use super::deployment::read_deployment;
 use super::journal;
-use super::provider::{Intent, PaymentProvider, ProviderError};
+use super::provider::{Intent, PaymentProvider, ProviderError, ProviderRefund, Refund};
 use super::reconcile::{ROWS_MAX, ReconcileError};
 use crate::client::{RequestError, Signed};
-use crate::versions::Versioned;
 
 const PATH: &str = "/api/services/lost-charges";
 
@@ -62,12 +57,11 @@ pub(super) async fn was_returned(provider: &dyn PaymentProvider, intent: &Intent
     Ok(refunds.iter().any(|refund| refund.tag.is_none() && refund.amount_minor == intent.amount_minor))
 }
 
-/// Records that a charge was refunded, if it is a lost one.
-pub(super) async fn record_refunded(api: &Signed, intent_id: &str) -> Result<(), RequestError> {
-    match api.post::<Value>(&format!("{PATH}/{intent_id}/refunded"), &json!({})).await {
-        Err(RequestError::Refused { status: 404 | 409, .. }) => Ok(()),
-        recorded => recorded.map(drop),
-    }
+/// Reports that all of a lost charge was refunded, for a provider that does not list that refund.
+pub(super) async fn report_unlisted(api: &Signed, row: &LostChargeView) -> Result<(), RequestError> {
+    let amount_minor = row.balance.map_or(0, |balance| balance.kept_minor + balance.owed_minor);
+    let refund = ProviderRefund::new(format!("re_{}_unlisted", row.intent_id), None, amount_minor, Refund::Arrived);
+    send(api, &row.intent_id, LostChargeMovements { found: None, report: journal::report(&[refund], None) }).await
 }
 
 /// Reports the refunds and disputes of a charge, if it is a lost one. With `found`, its order, it becomes one.
@@ -81,22 +75,14 @@ pub(super) async fn report(
 ) -> Result<(), ReconcileError> {
     let back = provider.money_back(intent).await?;
     let found = found.map(|order| found_charge(order, intent)).transpose()?;
-    let recorded = if read_deployment(api).await?.takes_movements() {
-        let report = ChargeReport { rejected, ..journal::report(&back.refunds, Some(&back.disputes)) };
-        api.post::<Value>(&format!("{PATH}/{}/movements", intent.id), &LostChargeMovements { found, report }).await
-    } else {
-        let report = LostChargeReport {
-            found,
-            refunds: reported(back.refunds.iter()),
-            dispute: back.dispute.map(name),
-            disputed_minor: back.disputed_minor,
-            rejected: rejected.and_then(|it| Some(RejectedRefund { refund_id: it.refund_id, failure: it.failure? })),
-        };
-        api.post(&format!("{PATH}/{}/report", intent.id), &report).await
-    };
-    match recorded {
+    let report = ChargeReport { rejected, ..journal::report(&back.refunds, Some(&back.disputes)) };
+    Ok(send(api, &intent.id, LostChargeMovements { found, report }).await?)
+}
+
+async fn send(api: &Signed, intent_id: &str, movements: LostChargeMovements) -> Result<(), RequestError> {
+    match api.post::<Value>(&format!("{PATH}/{intent_id}/movements"), &movements).await {
         Err(error) if error.code() == Some("payment_not_found") => Ok(()),
-        recorded => Ok(recorded.map(drop)?),
+        recorded => recorded.map(drop),
     }
 }
 

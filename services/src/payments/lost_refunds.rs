@@ -1,7 +1,7 @@
 //! The one way back for money without an order: late money, and charges that a restore has lost.
 //!
 //! Each refund is for all that the provider still holds, so no key can pay it twice. That also finishes a refund which
-//! an older service, or one before the cluster's version was raised, has begun under another key.
+//! an older release has begun under another key.
 //!
 //! A lost charge that its bank is still processing is read with a backoff, until [`recovery`](super::recovery) can
 //! decide about it.
@@ -25,7 +25,6 @@ use super::provider::{ChargeStatus, PaymentProvider, ProviderError, Refund};
 use super::reconcile::ReconcileError;
 use super::recovery::Recovery;
 use crate::client::Signed;
-use crate::versions::Versioned;
 
 /// The first backoff of a charge that is not settled.
 const BACKOFF_MIN: Duration = Duration::from_secs(1);
@@ -56,7 +55,7 @@ impl LostRefunds {
         deployment: &Deployment,
         rows: &[LostChargeView],
     ) {
-        let work = Work { api, provider, deployment };
+        let work = Work { api, provider, lineage: deployment.lineage };
         let earlier = std::mem::take(&mut self.retries);
         let mut unfunded = Vec::new();
         for row in rows {
@@ -85,15 +84,15 @@ impl LostRefunds {
 struct Work<'a> {
     api: &'a Signed,
     provider: &'a dyn PaymentProvider,
-    deployment: &'a Deployment,
+    lineage: u16,
 }
 
 impl Work<'_> {
     /// Takes a charge's next step. Returns `false` after an error, or if the balance is too low.
     async fn step(&self, row: &LostChargeView) -> bool {
         let passed = if row.in_transit {
-            let recovery = Recovery::new(self.api, self.provider, self.deployment.lineage);
-            recovery.follow_transit(self.deployment, &row.intent_id).await.map(|()| true)
+            let recovery = Recovery::new(self.api, self.provider, self.lineage);
+            recovery.follow_transit(&row.intent_id).await.map(|()| true)
         } else {
             self.refund(row).await.map(|state| state.failure() != Some(BALANCE_INSUFFICIENT))
         };
@@ -115,19 +114,15 @@ impl Work<'_> {
             Refund::Failed(why) => warn!(intent = intent_id, why, "the refund of a lost charge has failed"),
             Refund::Pending => {}
         }
-        if self.deployment.has_refund_records() {
-            let attempt = row.refund_attempt.unwrap_or(0);
-            let rejected = row.refund_id.zip(state.failure());
-            let rejected = rejected.map(|(refund_id, why)| Rejection { refund_id, attempt, failure: Some(why.into()) });
-            let intent = self.provider.inspect(intent_id).await?;
-            // A sandbox that has restarted since the charge knows no amount, and so lists no refund.
-            if state == Refund::Arrived && intent.amount_minor == 0 {
-                lost_charges::record_refunded(self.api, intent_id).await?;
-            } else {
-                lost_charges::report(self.api, self.provider, &intent, None, rejected).await?;
-            }
-        } else if state == Refund::Arrived {
-            lost_charges::record_refunded(self.api, intent_id).await?;
+        let attempt = row.refund_attempt.unwrap_or(0);
+        let rejected = row.refund_id.zip(state.failure());
+        let rejected = rejected.map(|(refund_id, why)| Rejection { refund_id, attempt, failure: Some(why.into()) });
+        let intent = self.provider.inspect(intent_id).await?;
+        // A sandbox that has restarted since the charge knows no amount, and so lists no refund.
+        if state == Refund::Arrived && intent.amount_minor == 0 {
+            lost_charges::report_unlisted(self.api, row).await?;
+        } else {
+            lost_charges::report(self.api, self.provider, &intent, None, rejected).await?;
         }
         Ok(state)
     }
@@ -144,9 +139,10 @@ impl Work<'_> {
             Ok(refund @ (Refund::Arrived | Refund::Pending)) => Ok(refund),
             // An operator may have refunded it at the provider.
             _ if self.provider.inspect(intent_id).await?.standing == ChargeStatus::Refunded => Ok(Refund::Arrived),
-            Err(ProviderError::Refused(why) | ProviderError::Declined(why)) => Ok(Refund::Failed(why)),
-            // Retries alone would hide it from operators. An older ledger would fail a refund that only lacks balance.
-            Err(ProviderError::Fault(why)) if self.deployment.refunds_late_money() => Ok(Refund::Failed(why)),
+            // Retries alone would hide a fault from operators.
+            Err(ProviderError::Refused(why) | ProviderError::Declined(why) | ProviderError::Fault(why)) => {
+                Ok(Refund::Failed(why))
+            }
             failed => failed,
         }
     }

@@ -13,7 +13,6 @@ mod backoffs;
 mod balance_backoff;
 pub mod balances;
 pub mod captures;
-mod compat;
 mod deployment;
 pub mod follow;
 mod journal;

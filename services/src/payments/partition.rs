@@ -120,7 +120,7 @@ impl Partition {
         self.report(Duration::ZERO, false).await;
     }
 
-    /// Returns `None` if the request fails, as at a node of an older release. The sweeper logs an unreachable cluster.
+    /// Returns `None` if the request fails. The sweeper logs an unreachable cluster.
     async fn report(&self, ttl: Duration, can_stand_by: bool) -> Option<Position> {
         let body = InstanceHeartbeat { id: self.id, ttl_ms: ttl.as_millis().try_into().ok()?, can_stand_by };
         let view: InstancePosition = timeout(self.interval, self.api.post(PATH, &body)).await.ok()?.ok()?;

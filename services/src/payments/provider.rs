@@ -209,18 +209,12 @@ impl Dispute {
     }
 }
 
-/// Money of a charge that went back, also without the ledger. Only clusters below version 8 need the sums.
+/// Money of a charge that went back, also without the ledger.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MoneyBack {
     /// The sum of the refunds that have arrived and of disputes that have cost a part of the price, in the ledger's
     /// minor units.
     pub refunded_minor: u64,
-    /// The part of `refunded_minor` that those disputes have cost.
-    pub disputed_minor: u64,
-    /// The provider's reason for the newest refund that failed.
-    pub refund_failure: Option<String>,
-    /// `Lost` only if the buyer has the whole price back.
-    pub dispute: Option<DisputeStatus>,
     /// The refunds that were added up, the newest first.
     pub refunds: Vec<ProviderRefund>,
     /// Each with the provider's id.
@@ -230,64 +224,23 @@ pub struct MoneyBack {
 }
 
 impl MoneyBack {
-    /// Adds up the refunds and disputes of a charge.
+    /// Adds up the refunds of a charge, the newest first, and its disputes.
     ///
-    /// Such a cluster knows only disputes about the whole price. One about a part counts as a refund of that part, and the
-    /// seller keeps the rest. If less than a tenth of the price is left, the whole price counts as lost, because
-    /// exchange rates change the amounts of disputes.
-    pub fn new(
-        price_minor: u64,
-        refunded_minor: u64,
-        refund_failure: Option<String>,
-        disputes: &[Dispute],
-    ) -> MoneyBack {
-        let lost = disputes.iter().filter(|dispute| dispute.status == DisputeStatus::Lost);
-        let lost_minor = lost.fold(0u64, |sum, dispute| sum.saturating_add(dispute.amount_minor));
-        let returned_minor = refunded_minor.saturating_add(lost_minor);
-        let left_minor = price_minor.saturating_sub(returned_minor);
-        if lost_minor > 0 && left_minor.saturating_mul(10) < price_minor {
-            return MoneyBack {
-                refunded_minor,
-                disputed_minor: 0,
-                refund_failure,
-                dispute: Some(DisputeStatus::Lost),
-                refunds: Vec::new(),
-                disputes: Vec::new(),
-                are_disputes_hidden: false,
-            };
-        }
-        let is_open = disputes.iter().any(|dispute| dispute.status == DisputeStatus::Opened);
-        let decided = (!disputes.is_empty()).then_some(DisputeStatus::Won);
-        let dispute = if is_open { Some(DisputeStatus::Opened) } else { decided };
-        MoneyBack {
-            refunded_minor: returned_minor,
-            disputed_minor: lost_minor,
-            refund_failure,
-            dispute,
-            refunds: Vec::new(),
-            disputes: Vec::new(),
-            are_disputes_hidden: false,
-        }
-    }
-
-    /// Adds up the refunds of a charge, the newest first, and its disputes. An older refund may fail after a newer one
-    /// has arrived.
+    /// A payment without a journal has a lost dispute about a part as a refund of that part. If less than a tenth of the
+    /// price is left, it has the whole price as lost, because exchange rates change the amounts of disputes.
     pub fn of(
         price_minor: u64,
         refunds: Vec<ProviderRefund>,
         disputes: impl IntoIterator<Item = (String, Dispute)>,
     ) -> MoneyBack {
-        let (mut arrived_minor, mut failure) = (0u64, None);
-        for refund in &refunds {
-            match &refund.state {
-                Refund::Arrived => arrived_minor = arrived_minor.saturating_add(refund.amount_minor),
-                Refund::Failed(why) => failure = failure.or_else(|| Some(why.clone())),
-                Refund::Pending => {}
-            }
-        }
         let disputes: Vec<_> = disputes.into_iter().collect();
-        let unnamed: Vec<Dispute> = disputes.iter().map(|(_, dispute)| *dispute).collect();
-        MoneyBack { refunds, disputes, ..MoneyBack::new(price_minor, arrived_minor, failure, &unnamed) }
+        let arrived = refunds.iter().filter(|it| it.state == Refund::Arrived);
+        let arrived_minor = arrived.map(|it| it.amount_minor).fold(0, u64::saturating_add);
+        let lost = disputes.iter().filter(|(_, it)| it.status == DisputeStatus::Lost);
+        let returned_minor = lost.map(|(_, it)| it.amount_minor).fold(arrived_minor, u64::saturating_add);
+        let is_all_lost = price_minor.saturating_sub(returned_minor).saturating_mul(10) < price_minor;
+        let refunded_minor = if is_all_lost { arrived_minor } else { returned_minor };
+        MoneyBack { refunded_minor, refunds, disputes, are_disputes_hidden: false }
     }
 }
 
@@ -394,26 +347,25 @@ mod tests {
     fn a_lost_dispute_about_a_part_is_a_refund_of_that_part() {
         use DisputeStatus::{Lost, Opened, Won};
         for (refunded_minor, disputes, expected) in [
-            (0, vec![], (0, None)),
-            (0, vec![(Opened, 500)], (0, Some(Opened))),
-            (0, vec![(Won, 500)], (0, Some(Won))),
-            (0, vec![(Lost, 500)], (500, Some(Won))),
-            (300, vec![(Lost, 500)], (800, Some(Won))),
-            (0, vec![(Lost, 500), (Opened, 500)], (500, Some(Opened))),
+            (0, vec![], 0),
+            (0, vec![(Opened, 500)], 0),
+            (0, vec![(Won, 500)], 0),
+            (0, vec![(Lost, 500)], 500),
+            (300, vec![(Lost, 500)], 800),
+            (0, vec![(Lost, 500), (Opened, 500)], 500),
             // Nine of ten tickets.
-            (0, vec![(Lost, 900), (Lost, 900)], (1_800, Some(Won))),
-            (0, vec![(Lost, 2_000)], (0, Some(Lost))),
+            (0, vec![(Lost, 900), (Lost, 900)], 1_800),
+            (0, vec![(Lost, 2_000)], 0),
             // The rate of the buyer's currency has changed since the purchase.
-            (0, vec![(Lost, 1_912)], (0, Some(Lost))),
-            (0, vec![(Lost, 2_130)], (0, Some(Lost))),
+            (0, vec![(Lost, 1_912)], 0),
+            (0, vec![(Lost, 2_130)], 0),
             // The rest of a price of which a part was refunded, and the whole price in spite of that refund.
-            (500, vec![(Lost, 1_500)], (500, Some(Lost))),
-            (500, vec![(Lost, 2_000)], (500, Some(Lost))),
+            (500, vec![(Lost, 1_500)], 500),
+            (500, vec![(Lost, 2_000)], 500),
         ] {
-            let disputes = disputes.into_iter().map(|(status, amount_minor)| Dispute { status, amount_minor });
-            let disputes: Vec<Dispute> = disputes.collect();
-            let back = MoneyBack::new(2_000, refunded_minor, None, &disputes);
-            assert_eq!((back.refunded_minor, back.dispute), expected, "{refunded_minor} {disputes:?}");
+            let refunds = vec![ProviderRefund::new("re_1".into(), None, refunded_minor, Refund::Arrived)];
+            let named = disputes.iter().map(|&(status, amount_minor)| Dispute { status, amount_minor }.only_of("pi_1"));
+            assert_eq!(MoneyBack::of(2_000, refunds, named).refunded_minor, expected, "{refunded_minor} {disputes:?}");
         }
     }
 }

@@ -9,7 +9,7 @@
 //!
 //! The report also has the [balances](super::balances) of all charges, with all that is still owed.
 //!
-//! Since version 9 of the cluster, a shop that pays out also has its [transfers](super::payouts::comparison) compared.
+//! A shop that pays out also has its [transfers](super::payouts::comparison) compared.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +21,6 @@ use holdfast_ledger::id::PaymentId;
 use serde::Serialize;
 
 use super::balances::{self, Balances};
-use super::compat::refunds::attempts;
 use super::deployment::{read_deployment, shop_names};
 use super::journal::Reporter;
 use super::lost_charges;
@@ -31,7 +30,6 @@ use super::payouts::work::Round;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::row::{PaymentRow, RefundRow, read_payment};
 use crate::client::{RequestError, Signed};
-use crate::versions::Versioned;
 
 /// Payments and charges that are compared in one run.
 pub const ROWS_MAX: usize = 5_000_000;
@@ -114,8 +112,6 @@ pub enum ReconcileError {
     DisputesHidden(String),
     #[error("more than {ROWS_MAX} rows")]
     TooMany,
-    #[error("movements can be recorded from cluster version 8 on")]
-    VersionTooLow,
 }
 
 impl From<CompareError> for ReconcileError {
@@ -142,8 +138,8 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
         }
     }
     let deployment = read_deployment(api).await?;
-    let lost = if deployment.stores_deployment() { lost_charges::all(api).await? } else { Vec::new() };
-    let round = Round::new(api, provider, &deployment).filter(|it| it.compares_transfers && deployment.has_payouts);
+    let lost = lost_charges::all(api).await?;
+    let round = Round::new(api, provider, &deployment).filter(|_| deployment.has_payouts);
     let names = shop_names(api, &deployment).into_iter().map(String::from).collect();
     let (mut own, others) = split(names, intents, &before);
     let paid = before.values().filter(|row| row.journal.is_some()).filter_map(|row| row.intent_id.as_ref());
@@ -201,9 +197,6 @@ async fn add_transfers(report: &mut Report, round: &Round<'_>) -> Result<(), Com
 /// sellers' balances. It moves no money. A charge that cannot be entered stays a difference.
 pub async fn record(api: &Signed, provider: &dyn PaymentProvider, report: &Report) -> Result<(), ReconcileError> {
     let deployment = read_deployment(api).await?;
-    if !deployment.takes_movements() {
-        return Err(ReconcileError::VersionTooLow);
-    }
     let lacks_transfers = report.differences.iter().any(|it| it.kind == Kind::TransferUnrecorded);
     if let Some(round) = Round::new(api, provider, &deployment).filter(|_| lacks_transfers) {
         compare_transfers(&round, Purpose::Record(TransferFilter::Since(0))).await?;
@@ -357,7 +350,8 @@ async fn paid_twice(provider: &dyn PaymentProvider, row: &PaymentRow) -> Result<
     };
     let listed = provider.refunds(intent_id, &row.currency).await?;
     let difference = |refund: &RefundRow| {
-        let paid = attempts(refund, &listed).filter(|(_, it)| it.is_live()).count();
+        let paid =
+            listed.iter().filter(|it| it.is_live() && it.tag.as_ref().is_some_and(|tag| tag.id == refund.id)).count();
         (paid > 1).then(|| Difference {
             kind: Kind::RefundedTwice,
             payment: Some(row.id),

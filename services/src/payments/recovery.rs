@@ -8,11 +8,10 @@
 //! | its payment is in the backup, still without a charge | the payment continues with it |
 //! | of a later lineage | [only listed](super::abandoned) |
 //! | not captured | voided |
-//! | being processed by the buyer's bank | resolved once the bank has decided; below cluster version 10 listed for an operator |
+//! | being processed by the buyer's bank | resolved once the bank has decided |
 //! | captured | the ledger decides: it completes the order, has it refunded, or lists it for an operator |
-//! | refunded, perhaps pending | from cluster version 7 listed, because its refunds can still fail |
-//! | captured, after a refund of all of it has failed | from cluster version 10 listed, because its buyer is owed the money |
-//! | captured, below the cluster version that records this | refunded if the ledger has its order, otherwise logged |
+//! | refunded, perhaps pending | listed, because its refunds can still fail |
+//! | captured, after a refund of all of it has failed | listed, because its buyer is owed the money |
 //!
 //! Every step is idempotent, so several instances may reconcile at once, and any may start over.
 
@@ -24,17 +23,16 @@ use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::types::PaymentStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::planted::{Bug, at_work};
-use tracing::{error, info, warn};
+use tracing::{info, warn};
 
 use super::abandoned;
 use super::deployment::shop_names;
 use super::lost_charges::{self, provider_key};
-use super::provider::{CLOCK_MARGIN_S, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
+use super::provider::{CLOCK_MARGIN_S, ChargeStatus, Intent, PaymentProvider, ProviderError};
 use super::reconcile::{ROWS_MAX, ReconcileError};
 use super::row::{PaymentRow, payments_of, report_step};
 use super::step::VOID_HELD;
 use crate::client::{RequestError, Signed};
-use crate::versions::Versioned;
 
 /// Charges that are resolved at the same time.
 const CONCURRENCY: usize = 16;
@@ -49,7 +47,6 @@ pub struct Recovery<'a> {
     /// The charges of the next page that are done.
     resolved: BTreeSet<String>,
     differences: usize,
-    unresolved: usize,
 }
 
 /// What became of a charge.
@@ -60,13 +57,11 @@ enum Resolution {
     Resolved,
     /// Its bank has yet to decide.
     InTransit,
-    /// Nothing records it, and an operator has to decide.
-    Unresolved,
 }
 
 impl<'a> Recovery<'a> {
     pub fn new(api: &'a Signed, provider: &'a dyn PaymentProvider, lineage: u16) -> Recovery<'a> {
-        Recovery { api, provider, lineage, cursor: None, resolved: BTreeSet::new(), differences: 0, unresolved: 0 }
+        Recovery { api, provider, lineage, cursor: None, resolved: BTreeSet::new(), differences: 0 }
     }
 
     /// Resolves the lost charges since `since_s`.
@@ -80,14 +75,11 @@ impl<'a> Recovery<'a> {
             page.retain(|intent| intent.created_s.is_none_or(|created_s| created_s >= since_s));
             let is_last = listed == 0 || page.len() < listed;
             page.retain(|intent| intent.ledger.as_deref().is_none_or(|ledger| names.contains(&ledger)));
-            self.resolve_page(deployment, page).await?;
+            self.resolve_page(page).await?;
             self.cursor = cursor;
             if is_last {
                 break;
             }
-        }
-        if !deployment.stores_deployment() {
-            lost_charges::gauge().set(self.unresolved as f64);
         }
         info!(
             lineage = self.lineage,
@@ -98,11 +90,9 @@ impl<'a> Recovery<'a> {
     }
 
     /// Resolves a charge that the ledger has in transit, if its bank has decided.
-    pub(super) async fn follow_transit(&self, deployment: &Deployment, intent_id: &str) -> Result<(), ReconcileError> {
+    pub(super) async fn follow_transit(&self, intent_id: &str) -> Result<(), ReconcileError> {
         let intent = self.provider.inspect(intent_id).await?;
-        if intent.standing == ChargeStatus::Processing
-            || self.resolve(deployment, intent.clone()).await? == Resolution::InTransit
-        {
+        if intent.standing == ChargeStatus::Processing || self.resolve(intent.clone()).await? == Resolution::InTransit {
             return Ok(());
         }
         lost_charges::record_in_transit(self.api, &intent, None).await
@@ -110,16 +100,15 @@ impl<'a> Recovery<'a> {
 
     /// Resolves the charges of a page. A busy node rejects some of the requests every time, so a retry leaves out the
     /// charges that are done.
-    async fn resolve_page(&mut self, deployment: &Deployment, mut page: Vec<Intent>) -> Result<(), ReconcileError> {
+    async fn resolve_page(&mut self, mut page: Vec<Intent>) -> Result<(), ReconcileError> {
         page.retain(|intent| !self.resolved.contains(&intent.id));
         let mut pending = page.into_iter().peekable();
         while pending.peek().is_some() {
             let (ids, resolving): (Vec<_>, Vec<_>) =
-                pending.by_ref().take(CONCURRENCY).map(|it| (it.id.clone(), self.resolve(deployment, it))).unzip();
+                pending.by_ref().take(CONCURRENCY).map(|it| (it.id.clone(), self.resolve(it))).unzip();
             let results = join_all(resolving).await;
             for (id, resolution) in ids.into_iter().zip(&results).filter_map(|(id, it)| Some((id, it.as_ref().ok()?))) {
                 self.differences += usize::from(*resolution != Resolution::NoDifference);
-                self.unresolved += usize::from(*resolution == Resolution::Unresolved);
                 self.resolved.insert(id);
             }
             results.into_iter().try_for_each(|result| result.map(drop))?;
@@ -135,7 +124,7 @@ impl<'a> Recovery<'a> {
         Ok(self.api.now_s().saturating_sub(age_ms.unwrap_or(0) / 1_000))
     }
 
-    async fn resolve(&self, deployment: &Deployment, intent: Intent) -> Result<Resolution, ReconcileError> {
+    async fn resolve(&self, intent: Intent) -> Result<Resolution, ReconcileError> {
         let (Some(payment), Some(order)) = (intent.payment, intent.order) else { return Ok(Resolution::NoDifference) };
         // An authorisation of a new charge may still be in flight.
         let may_have_money = matches!(
@@ -146,12 +135,11 @@ impl<'a> Recovery<'a> {
                 | ChargeStatus::Held
                 | ChargeStatus::Captured
         );
-        let is_refunded = intent.standing == ChargeStatus::Refunded && deployment.has_refund_records();
+        let is_refunded = intent.standing == ChargeStatus::Refunded;
         if !(may_have_money || is_refunded) || payment.0.lineage() == self.lineage {
             return Ok(Resolution::NoDifference);
         }
-        let payments = payments_of(self.api, order).await?;
-        let rows = payments.as_deref().unwrap_or_default();
+        let rows = payments_of(self.api, order).await?.unwrap_or_default();
         if rows.iter().any(|row| row.intent_id.as_ref() == Some(&intent.id)) {
             return Ok(Resolution::NoDifference);
         }
@@ -160,7 +148,7 @@ impl<'a> Recovery<'a> {
             let is_in_transit = intent.standing == ChargeStatus::Processing;
             return Ok(if is_in_transit { Resolution::InTransit } else { Resolution::Resolved });
         }
-        let may_be_owed = intent.standing == ChargeStatus::Captured && deployment.refunds_late_money();
+        let may_be_owed = intent.standing == ChargeStatus::Captured;
         if is_refunded || may_be_owed && lost_charges::was_returned(self.provider, &intent).await? {
             lost_charges::report(self.api, self.provider, &intent, Some(order), None).await?;
             return Ok(Resolution::Resolved);
@@ -176,31 +164,23 @@ impl<'a> Recovery<'a> {
             ChargeStatus::Captured | ChargeStatus::Processing => intent.standing,
             _ => self.void(order, &intent).await?,
         };
-        if standing == ChargeStatus::Processing
-            && deployment.tracks_charges_in_transit()
-            && !at_work(Bug::ForgetMoneyInTransit)
-        {
-            lost_charges::record_in_transit(self.api, &intent, Some(order)).await?;
-            return Ok(Resolution::InTransit);
-        }
-        if standing == ChargeStatus::Processing && deployment.has_refund_records() {
-            lost_charges::report(self.api, self.provider, &intent, Some(order), None).await?;
-        }
-        if standing != ChargeStatus::Captured {
-            return Ok(Resolution::Resolved);
-        }
-        if deployment.stores_deployment() {
-            lost_charges::record(self.api, order, &intent).await?;
-            if deployment.has_refund_records() && (intent.refunded_minor > 0 || intent.disputed) {
-                lost_charges::report(self.api, self.provider, &intent, None, None).await?;
+        match standing {
+            ChargeStatus::Processing if at_work(Bug::ForgetMoneyInTransit) => {
+                lost_charges::report(self.api, self.provider, &intent, Some(order), None).await?;
             }
-            return Ok(Resolution::Resolved);
+            ChargeStatus::Processing => {
+                lost_charges::record_in_transit(self.api, &intent, Some(order)).await?;
+                return Ok(Resolution::InTransit);
+            }
+            ChargeStatus::Captured => {
+                lost_charges::record(self.api, order, &intent).await?;
+                if intent.refunded_minor > 0 || intent.disputed {
+                    lost_charges::report(self.api, self.provider, &intent, None, None).await?;
+                }
+            }
+            _ => {}
         }
-        if payments.is_some() && self.refund(order, &intent).await? {
-            return Ok(Resolution::Resolved);
-        }
-        error!(intent = intent.id, %order, "money was taken for an order that the ledger has lost: an operator has to look");
-        Ok(Resolution::Unresolved)
+        Ok(Resolution::Resolved)
     }
 
     /// Lets a payment continue with its charge. Returns `false` if it has another one by now.
@@ -226,14 +206,6 @@ impl<'a> Recovery<'a> {
             // Its confirmation may still be in flight.
             ChargeStatus::Created if matches!(error, ProviderError::Unreachable(_)) => Err(error),
             standing => Ok(standing),
-        }
-    }
-
-    /// Refunds a charge. Returns `false` if the provider does not.
-    async fn refund(&self, order: OrderId, intent: &Intent) -> Result<bool, ProviderError> {
-        match self.provider.refund(&provider_key(order, "refund", &intent.id), &intent.id).await {
-            Err(error @ ProviderError::Unreachable(_)) => Err(error),
-            refund => Ok(matches!(refund, Ok(Refund::Arrived | Refund::Pending))),
         }
     }
 }

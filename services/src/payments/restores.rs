@@ -9,21 +9,23 @@ use holdfast_events::wire::payments::deployment::Deployment;
 use holdfast_events::wire::payments::lost_charges::LostChargeView;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
-use tracing::warn;
+use tracing::{error, warn};
 
 use super::abandoned::Search;
 use super::backoffs::BackoffSettings;
-use super::deployment::Gate;
+use super::deployment::{Gate, VERSION_TOO_LOW};
 use super::lost_charges;
 use super::lost_refunds::{LostRefunds, has_step};
 use super::payout_provider::TransferFilter;
-use super::payouts::comparison::{CompareError, Purpose, RESTORE_MARGIN_S, compare};
+use super::payouts::comparison::{CompareError, Purpose, compare};
 use super::payouts::work::Round;
 use super::provider::{PaymentProvider, ProviderError};
 use super::reconcile::ReconcileError;
 use super::recovery::Recovery;
 use crate::client::Signed;
-use crate::versions::Versioned;
+
+/// A comparison of transfers begins this long before the restored entry, for clocks that differ.
+const RESTORE_MARGIN_S: u64 = 86_400;
 
 /// What a saga and its watch tell each other about lost charges.
 #[derive(Default)]
@@ -56,9 +58,15 @@ impl<'a> RestoreWatch<'a> {
         loop {
             let begun = Instant::now();
             let error = self.poll(&mut recovery, &mut refunds, &mut unsettled, &mut search).await.err();
-            // The saga reports a cluster that does not respond.
-            if let Some(error) = error.as_ref().filter(|_| recovery.is_some() && error != failure) {
-                warn!(%error, "charges cannot be compared with the restored ledger yet; new charges wait");
+            match error.as_ref().filter(|_| error != failure) {
+                Some(ReconcileError::Ledger(error)) if error.code() == Some(VERSION_TOO_LOW) => {
+                    error!(%error, "this process takes no payments");
+                }
+                Some(error) if recovery.is_some() => {
+                    warn!(%error, "charges cannot be compared with the restored ledger yet; new charges wait");
+                }
+                // The saga reports a cluster that does not respond.
+                _ => {}
             }
             metrics::gauge!("holdfast_payments_reconciling").set(u8::from(recovery.is_some()));
             failure = error;
@@ -79,7 +87,7 @@ impl<'a> RestoreWatch<'a> {
     /// Books the transfers of a shop whose backup is older than its payouts, which makes the ledger pause them.
     async fn find_forgotten_payouts(&self, deployment: &Deployment, since_s: u64) -> Result<(), CompareError> {
         let round = Round::new(self.api, self.provider, deployment);
-        let Some(round) = round.filter(|round| round.compares_transfers && !deployment.has_payouts) else {
+        let Some(round) = round.filter(|_| !deployment.has_payouts) else {
             return Ok(());
         };
         let since_s = since_s.min(self.api.now_s()).saturating_sub(RESTORE_MARGIN_S);
@@ -117,7 +125,7 @@ impl<'a> RestoreWatch<'a> {
         // The deployment comes from a cache, which may be older than the last late money.
         let has_news = self.lost.has_news.swap(false, Ordering::Relaxed);
         let may_have_rows = has_news || deployment.lineage > 0 || deployment.has_lost_charges || !rows.is_empty();
-        if deployment.stores_deployment() && may_have_rows {
+        if may_have_rows {
             *rows = lost_charges::unsettled(self.api).await?;
             lost_charges::gauge().set(rows.iter().filter(|row| !row.is_under_way()).count() as f64);
             self.lost.refunds_held.store(rows.iter().map(LostChargeView::refunds_held).sum(), Ordering::Relaxed);

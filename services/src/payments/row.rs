@@ -8,7 +8,6 @@ use holdfast_events::wire::types::{PaymentStep, RefundStatus};
 use holdfast_ledger::id::{OrderId, PaymentId};
 
 use crate::client::{RequestError, Signed};
-use crate::versions::Versioned;
 
 pub(super) async fn read_payment(api: &Signed, payment: PaymentId) -> Result<PaymentRow, RequestError> {
     api.get(&format!("/api/services/payments/{payment}")).await
@@ -34,7 +33,7 @@ pub(super) async fn report_step(
 /// Returns whether a refund has failed before version 7, and the ledger waits to learn its amount.
 pub(super) fn lacks_failed_amount(row: &PaymentRow) -> bool {
     let is_recorded = row.refunds.iter().any(|refund| refund.status == RefundState::Failed);
-    row.has_refund_records() && row.refund == Some(RefundStatus::Failed) && !is_recorded
+    row.refund == Some(RefundStatus::Failed) && !is_recorded
 }
 
 /// Returns the payments of an order, or `None` if the ledger does not have the order.
@@ -45,15 +44,14 @@ pub(super) async fn payments_of(api: &Signed, order: OrderId) -> Result<Option<V
     }
 }
 
-/// Returns a payment that waits for its authorisation, with only the members that every node sends.
+/// Returns a payment that waits for its authorisation.
 #[cfg(test)]
 pub(super) fn requested(number: u32) -> PaymentRow {
     use holdfast_ledger::id::Id;
-    use holdfast_ledger::version::Feature;
     let row = serde_json::json!({
         "id": Id::mint(0, 1, number), "orderId": Id::mint(0, 2, number), "userId": Id::mint(0, 3, number),
         "orderStatus": holdfast_events::wire::types::OrderStatus::AwaitingPayment, "status": "requested",
         "next": "authorize", "attempt": 1, "amountMinor": 1999, "currency": "USD", "fence": "", "ageMs": 0,
     });
-    PaymentRow { cluster_version: Feature::OrderRefunds.since(), ..serde_json::from_value(row).unwrap() }
+    serde_json::from_value(row).unwrap()
 }

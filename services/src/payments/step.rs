@@ -11,27 +11,23 @@
 //! the money to [`lost_refunds`](super::lost_refunds).
 //!
 //! A capture or refund that the provider rejects permanently is recorded as failed. It ends until
-//! [`captures`](super::captures) or an operator retries it. A cluster at version 1 has no such record, so the step is
-//! repeated there.
+//! [`captures`](super::captures) or an operator retries it.
 
 use holdfast_events::wire::payments::steps::{StepReport, is_token_rejection};
-use holdfast_events::wire::types::{PaymentStep, RefundStatus};
+use holdfast_events::wire::types::PaymentStep;
 use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::planted::{Bug, at_work};
 use tracing::{error, warn};
 
-use super::compat::late_money;
-use super::compat::refunds::Refunds;
 use super::journal::Reporter;
 use super::lost_charges;
 use super::provider::{
-    Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, cut, is_confirmation_token,
+    Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, cut, is_confirmation_token,
 };
 use super::row::{PaymentRow, report_step};
 use super::step_error::StepError;
 use crate::client::Signed;
-use crate::versions::Versioned;
 
 /// A fence that no lock ever has. The ledger responds by requesting a void.
 const NO_FENCE: &str = "0.0";
@@ -60,12 +56,10 @@ pub async fn advance(
             Some(refund) => {
                 let scope = refund.key_scope.as_deref().filter(|_| !at_work(Bug::RefundUnderOwnKey));
                 let key = work.key_in(scope, &format!("refund-{}-{}", refund.id, refund.attempt));
-                match row.takes_movements() {
-                    true => Reporter { api, provider, intent_id }.advance(row, refund, &key).await,
-                    false => Refunds { api, provider, intent_id }.advance(row, refund, &key).await,
-                }
+                Reporter { api, provider, intent_id }.advance(row, refund, &key).await
             }
-            None => work.refund(intent_id).await,
+            // A refund from before cluster version 7 that the migration has not reached. A report gives it its id.
+            None => Reporter { api, provider, intent_id }.report_all(row).await,
         },
     }
 }
@@ -182,23 +176,19 @@ impl Work<'_> {
     /// for the money, it decides as about any lost charge.
     async fn taken(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let recorded = self.record_authorized().await;
-        if is_unknown_to_ledger(&recorded) && self.row.has_refund_records() {
+        if is_unknown_to_ledger(&recorded) {
             let intent = self.provider.inspect(intent_id).await?;
             if intent.standing == ChargeStatus::Captured {
                 let decided = lost_charges::record(self.api, self.row.order_id, &intent).await;
                 decided.map_err(|error| StepError::Unavailable(error.to_string()))?;
             }
-            self.list_as_lost(&intent).await?;
+            let reported = lost_charges::report(self.api, self.provider, &intent, Some(self.row.order_id), None).await;
+            reported.map_err(|error| StepError::Unavailable(error.to_string()))?;
         }
         match recorded? {
             row if row.next == Some(PaymentStep::Capture) => self.record(StepReport::Captured {}).await,
             row => Ok(row),
         }
-    }
-
-    async fn list_as_lost(&self, intent: &Intent) -> Result<(), StepError> {
-        let reported = lost_charges::report(self.api, self.provider, intent, Some(self.row.order_id), None).await;
-        reported.map_err(|error| StepError::Unavailable(error.to_string()))
     }
 
     async fn record_authorized(&self) -> Result<PaymentRow, StepError> {
@@ -212,8 +202,7 @@ impl Work<'_> {
         match intent.standing {
             ChargeStatus::Held => self.held(&intent.id).await,
             ChargeStatus::Captured => {
-                let is_late = !self.row.is_awaited() && self.row.refunds_late_money();
-                match is_late && lost_charges::was_returned(self.provider, &intent).await? {
+                match !self.row.is_awaited() && lost_charges::was_returned(self.provider, &intent).await? {
                     true => self.give_up().await,
                     false => self.taken(&intent.id).await,
                 }
@@ -286,10 +275,7 @@ impl Work<'_> {
         match standing {
             ChargeStatus::Captured | ChargeStatus::Refunded => self.record(StepReport::Captured {}).await,
             ChargeStatus::Processing => Err(StepError::Waits),
-            ChargeStatus::Held if !self.row.takes_reports() => {
-                Err(StepError::Fault(format!("a capture is rejected while the money is held: {code}")))
-            }
-            ChargeStatus::Voided | ChargeStatus::Declined if self.row.takes_reports() => {
+            ChargeStatus::Voided | ChargeStatus::Declined => {
                 warn!(payment = %self.row.id, order = %self.row.order_id, %code,
                     "the authorisation ended before the capture: the order is cancelled");
                 self.record(StepReport::AuthorizationCancelled {}).await
@@ -304,11 +290,10 @@ impl Work<'_> {
             Err(ProviderError::Unreachable(why)) => return Err(StepError::Unavailable(why)),
             Err(error) => error.to_string(),
         };
-        let intent = self.inspect(intent_id).await?;
-        match intent.standing {
+        match self.inspect(intent_id).await?.standing {
             ChargeStatus::Voided | ChargeStatus::Declined => self.record(StepReport::Voided {}).await,
             ChargeStatus::Captured if at_work(Bug::KeepLateMoney) => self.record(StepReport::Voided {}).await,
-            ChargeStatus::Captured | ChargeStatus::Refunded => self.return_late_money(&intent).await,
+            ChargeStatus::Captured | ChargeStatus::Refunded => self.record(StepReport::RefundLateMoney {}).await,
             ChargeStatus::Processing => Err(StepError::Waits),
             ChargeStatus::Held => match self.provider.void(&self.key(VOID_HELD), intent_id).await {
                 Ok(()) => self.record(StepReport::Voided {}).await,
@@ -316,61 +301,6 @@ impl Work<'_> {
                 Err(error) => Err(StepError::Fault(format!("a void is rejected ({error}) of a charge that is Held"))),
             },
             standing => Err(StepError::Fault(format!("a void is rejected ({code}) of a charge that is {standing:?}"))),
-        }
-    }
-
-    /// Ends a payment whose money has arrived too late for its order, and has that money refunded.
-    async fn return_late_money(&self, intent: &Intent) -> Result<PaymentRow, StepError> {
-        if self.row.refunds_late_money() {
-            return self.record(StepReport::RefundLateMoney {}).await;
-        }
-        let (row, has_failed) =
-            late_money::refund(self.api, self.provider, self.row, intent, &self.key("refund")).await?;
-        if has_failed {
-            // If this report fails, the account's watch repeats it.
-            self.list_as_lost(intent).await?;
-        }
-        Ok(row)
-    }
-
-    /// Refunds all that is left, as clusters below version 6 request it.
-    async fn refund(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
-        let rejection = match self.provider.refund(&self.retry_key("refund"), intent_id).await {
-            Ok(Refund::Arrived) => return self.record(StepReport::Refunded {}).await,
-            Ok(Refund::Pending) => return self.wait_for_refund().await,
-            Ok(Refund::Failed(why)) => return self.fail_refund(&why).await,
-            Err(ProviderError::Unreachable(why)) => return Err(StepError::Unavailable(why)),
-            Err(rejection) => rejection,
-        };
-        match (self.inspect(intent_id).await?.standing, rejection) {
-            (ChargeStatus::Refunded, _) => self.record(StepReport::Refunded {}).await,
-            // A disputed charge, for example: the provider will not change its mind.
-            (_, ProviderError::Refused(code) | ProviderError::Declined(code)) => self.fail_refund(&code).await,
-            (standing, rejection) => {
-                Err(StepError::Fault(format!("a refund is rejected ({rejection}) of a charge that is {standing:?}")))
-            }
-        }
-    }
-
-    /// Records that the refund is pending, once, and waits until it has arrived or come back.
-    async fn wait_for_refund(&self) -> Result<PaymentRow, StepError> {
-        if self.row.takes_reports() && self.row.refund != Some(RefundStatus::Pending) {
-            self.record(StepReport::RefundPending {}).await?;
-        }
-        Err(StepError::Waits)
-    }
-
-    /// Records that the refund did not arrive. An operator may retry it.
-    async fn fail_refund(&self, why: &str) -> Result<PaymentRow, StepError> {
-        if !self.row.takes_reports() {
-            return Err(StepError::Fault(format!("a refund failed: {why}")));
-        }
-        warn!(payment = %self.row.id, order = %self.row.order_id, %why, "a refund failed: an operator has to look");
-        let failed = self.record(StepReport::RefundFailed { failure: cut(why).into() }).await?;
-        // The ledger then counts no refund at all. A part that was returned before has not come back.
-        match self.row.refunded_minor {
-            0 => Ok(failed),
-            refunded_minor => self.record(StepReport::RefundedOutside { refunded_minor }).await,
         }
     }
 
@@ -403,9 +333,6 @@ pub async fn report_fault(api: &Signed, row: &PaymentRow, step: PaymentStep, why
     }
     let payment = row.id;
     error!(%payment, ?step, %why, "the payment provider rejects a step, and not because of the buyer: an operator has to look");
-    if !row.takes_reports() {
-        return;
-    }
     if let Err(error) = report_step(api, payment, &StepReport::Fault { reason: reason.into() }).await {
         warn!(%payment, %error, "the reason could not be recorded");
     }

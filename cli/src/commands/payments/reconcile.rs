@@ -59,9 +59,7 @@ fn exit_code(error: &ReconcileError) -> Exit {
     match error {
         // Like a difference, it must not keep a restored shop closed against its operator's will.
         ReconcileError::DisputesHidden(_) => Exit::Failed,
-        ReconcileError::Ledger(RequestError::Refused { .. })
-        | ReconcileError::TooMany
-        | ReconcileError::VersionTooLow => Exit::Refused,
+        ReconcileError::Ledger(RequestError::Refused { .. }) | ReconcileError::TooMany => Exit::Refused,
         ReconcileError::Provider(ProviderError::Fault(_)) => Exit::Usage,
         ReconcileError::Provider(ProviderError::Refused(_) | ProviderError::Declined(_)) => Exit::Refused,
         ReconcileError::Ledger(_) | ReconcileError::Provider(_) => Exit::Unreachable,

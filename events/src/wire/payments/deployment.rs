@@ -35,12 +35,8 @@ impl std::fmt::Display for ProviderKind {
 pub struct Deployment {
     pub provider: ProviderKind,
     /// What the provider's rate limit allows; 0: no limit.
-    #[serde(default)]
-    #[schema(required = true)]
     pub payments_per_second: u32,
     /// A node has stated that a service takes the payments, so the sandbox within a node takes none.
-    #[serde(default)]
-    #[schema(required = true)]
     pub payments_elsewhere: bool,
     pub lineage: u16,
     pub cluster_version: u8,
@@ -53,24 +49,16 @@ pub struct Deployment {
     /// After a restore: the time from which the ledger may lack charges, in seconds since the Unix epoch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreconciled_since: Option<u64>,
-    /// Below cluster version 6, which stores no provider: the provider's id of the last charge.
+    /// Always absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_intent_id: Option<String>,
     /// Whether `GET /api/services/payouts` has anything to do.
-    #[serde(default)]
-    #[schema(required = true)]
     pub has_payout_work: bool,
     /// Whether the shop has used payouts, so that its transfers are compared.
-    #[serde(default)]
-    #[schema(required = true)]
     pub has_payouts: bool,
     /// Whether a lost charge waits for an operator or for its refund.
-    #[serde(default)]
-    #[schema(required = true)]
     pub has_lost_charges: bool,
     /// The ways in which the shop's buyers can pay.
-    #[serde(default)]
-    #[schema(required = true)]
     pub payment_methods: Vec<String>,
 }
 
@@ -112,7 +100,6 @@ pub struct InstancePosition {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
     /// All instances can stand by, so the first one takes all payments.
-    #[serde(default, rename = "hasStandbys")]
-    #[schema(required = true)]
+    #[serde(rename = "hasStandbys")]
     pub has_standbys: bool,
 }

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::row::ChargeBalance;
-use super::steps::ReportedBody;
 use crate::wire::Price;
 use crate::wire::journal::{ChargeReport, Journal};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
@@ -41,12 +40,11 @@ pub struct LostChargeView {
     pub currency: Currency,
     pub status: StatusName,
     /// The part of `amount` that has not gone back, and is not on its way.
-    #[serde(default)]
-    #[schema(value_type = Amount, required = true)]
+    #[schema(value_type = Amount)]
     pub left: Price,
     #[schema(value_type = ChargeBalance, required = true)]
     pub balance: Option<ChargeBalance>,
-    /// `opened`, `won` or `lost`, from the seller's point of view. Requires cluster version 7, like the fields below.
+    /// `opened`, `won` or `lost`, from the seller's point of view.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub dispute: Option<DisputeStatus>,
@@ -63,12 +61,11 @@ pub struct LostChargeView {
     #[schema(value_type = Time)]
     pub found_at: Rfc3339,
     /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
-    /// Present from the first refund or dispute on. Requires cluster version 8.
+    /// Present from the first refund or dispute on.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     pub journal: Option<Journal>,
-    /// The attempt of `refundId`, if it is not the first. Part of the provider's idempotency key. Requires cluster
-    /// version 10, like the fields below.
+    /// The attempt of `refundId`, if it is not the first. Part of the provider's idempotency key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refund_attempt: Option<u32>,
     /// `true` if it has arrived when its order could no longer be completed.
@@ -141,29 +138,13 @@ pub struct ChargeInTransit {
 #[serde(rename_all = "camelCase")]
 pub struct LostChargeRecord {
     pub intent_id: String,
-    /// The address that a guest gave with the payment. It is ignored below cluster version 8.
+    /// The address that a guest gave with the payment.
     pub guest_email: Option<String>,
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
     pub amount_minor: u64,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
-}
-
-/// What the provider knows about a lost charge.
-#[derive(Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct LostChargeReport {
-    /// With this, a charge that is not listed becomes a lost one.
-    pub found: Option<FoundCharge>,
-    /// All its refunds, oldest first.
-    pub refunds: Vec<ReportedBody>,
-    /// `opened`, `won` or `lost`.
-    pub dispute: Option<String>,
-    /// The cost of lost disputes about a part of the charge.
-    #[serde(default)]
-    pub disputed_minor: u64,
-    pub rejected: Option<RejectedRefund>,
 }
 
 /// A charge that the ledger may not know.
@@ -177,15 +158,6 @@ pub struct FoundCharge {
     pub amount_minor: u64,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
-}
-
-/// A requested refund that the provider does not make.
-#[derive(Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct RejectedRefund {
-    #[schema(value_type = EntityId)]
-    pub refund_id: RefundId,
-    pub failure: String,
 }
 
 /// The refunds and disputes of a lost charge.

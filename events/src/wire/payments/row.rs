@@ -72,17 +72,17 @@ pub struct PaymentRow {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub refund: Option<RefundStatus>,
-    /// The refunds that the ledger requests. Requires cluster version 6, oldest first.
+    /// The refunds that the ledger requests, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub refunds: Vec<RefundRow>,
-    /// The refunds of all other channels. Requires cluster version 7.
+    /// The refunds of all other channels.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub other_refunds: Vec<RefundRow>,
     /// Present once the payment is captured.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub balance: Option<ChargeBalance>,
     /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
-    /// Present from the first refund or dispute on. Requires cluster version 8.
+    /// Present from the first refund or dispute on.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     pub journal: Option<Journal>,
@@ -115,7 +115,7 @@ pub struct PaymentRow {
     #[serde(default)]
     #[schema(required = true)]
     pub lineage: u16,
-    /// The cluster's provider, if the ledger stores it.
+    /// The cluster's provider.
     #[serde(default)]
     #[schema(required = true)]
     pub provider: ProviderKind,
@@ -173,20 +173,9 @@ impl PaymentRow {
         self.refunded_minor.saturating_sub(done.map(|refund| refund.amount_minor).sum())
     }
 
-    /// Returns the refunds of all channels.
-    pub fn all_refunds(&self) -> impl Iterator<Item = &RefundRow> {
-        self.refunds.iter().chain(&self.other_refunds)
-    }
-
     /// Returns the refund that the ledger has under an id of the provider.
     pub fn recorded(&self, id: &str) -> Option<&RefundRow> {
-        self.all_refunds().find(|refund| refund.reference.as_deref() == Some(id))
-    }
-
-    /// Returns the money that the ledger has recorded as the cost of disputes.
-    pub fn disputed_minor(&self) -> u64 {
-        let disputed = self.other_refunds.iter().filter(|refund| refund.channel == RefundChannel::Dispute);
-        disputed.map(|refund| refund.amount_minor).sum()
+        self.refunds.iter().chain(&self.other_refunds).find(|refund| refund.reference.as_deref() == Some(id))
     }
 
     /// Returns whether the order and its buyer still wait for this payment.
@@ -227,7 +216,7 @@ pub struct RefundRow {
     pub amount_minor: u64,
     /// One for each line of the order; `null` for a line that the refund does not concern.
     pub amounts: Vec<Option<u64>>,
-    /// Whether it was made by an older service that does not support refund ids.
+    /// Whether an older release may have made it at the provider without its id.
     pub untagged: bool,
     /// Absent for `ledger`.
     #[serde(default, skip_serializing_if = "RefundChannel::is_ledger")]

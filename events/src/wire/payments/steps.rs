@@ -1,13 +1,9 @@
 //! The steps of a payment, which the service reports to `POST /api/services/payments/{id}/{step}`.
 
-use holdfast_ledger::command::{ReportedRefund, ReportedState};
 use holdfast_ledger::id::RefundId;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::wire::journal::ChargeReport;
-use crate::wire::refunds::{RefundReason, RepaymentState};
-use crate::wire::types::DisputeStatus;
 
 /// The failure of a declined payment whose token the provider does not know.
 pub const UNKNOWN_TOKEN: &str = "resource_missing";
@@ -32,18 +28,9 @@ pub enum Step {
     RetryCapture,
     AuthorizationCancelled,
     Voided,
-    RefundPending,
-    RefundFailed,
-    Refunded,
-    RefundedOutside,
-    Dispute,
     Fault,
     RefundResult,
-    LostRefund,
-    OutsideRefunds,
-    ProviderRefunds,
     Movements,
-    LateMoney,
     RetryUnfunded,
     RefundLateMoney,
 }
@@ -75,31 +62,11 @@ pub enum StepReport {
     RetryCapture {},
     AuthorizationCancelled {},
     Voided {},
-    RefundPending {},
-    RefundFailed {
-        failure: String,
-    },
-    Refunded {},
-    /// The amount is the sum so far.
-    RefundedOutside {
-        refunded_minor: u64,
-    },
-    Dispute {
-        status: DisputeStatus,
-    },
     Fault {
         reason: String,
     },
     RefundResult(RefundResult),
-    LostRefund(LostRefund),
-    OutsideRefunds(OutsideRefunds),
-    ProviderRefunds(ProviderRefunds),
     Movements(Movements),
-    /// A void has found the money taken. It was refunded, unless there is a `failure`.
-    LateMoney {
-        #[serde(skip_serializing_if = "Option::is_none")]
-        failure: Option<String>,
-    },
     RetryUnfunded {},
     /// A void has found the money taken, and the ledger is to request its refund.
     RefundLateMoney {},
@@ -117,25 +84,16 @@ impl StepReport {
             StepReport::RetryCapture { .. } => Step::RetryCapture,
             StepReport::AuthorizationCancelled { .. } => Step::AuthorizationCancelled,
             StepReport::Voided { .. } => Step::Voided,
-            StepReport::RefundPending { .. } => Step::RefundPending,
-            StepReport::RefundFailed { .. } => Step::RefundFailed,
-            StepReport::Refunded { .. } => Step::Refunded,
-            StepReport::RefundedOutside { .. } => Step::RefundedOutside,
-            StepReport::Dispute { .. } => Step::Dispute,
             StepReport::Fault { .. } => Step::Fault,
             StepReport::RefundResult(_) => Step::RefundResult,
-            StepReport::LostRefund(_) => Step::LostRefund,
-            StepReport::OutsideRefunds(_) => Step::OutsideRefunds,
-            StepReport::ProviderRefunds(_) => Step::ProviderRefunds,
             StepReport::Movements(_) => Step::Movements,
-            StepReport::LateMoney { .. } => Step::LateMoney,
             StepReport::RetryUnfunded {} => Step::RetryUnfunded,
             StepReport::RefundLateMoney {} => Step::RefundLateMoney,
         }
     }
 }
 
-/// The state of one attempt of a refund that the ledger has requested.
+/// The failure of an attempt of a refund, if the provider does not even list the refunds of a charge without a journal.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RefundResult {
@@ -148,66 +106,12 @@ pub struct RefundResult {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ResultName {
-    Pending,
-    Done,
     Failed,
-    KeyUsed,
-}
-
-/// A refund that a restore has lost.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct LostRefund {
-    pub refund_id: RefundId,
-    pub reason: RefundReason,
-    pub amounts: Vec<Option<u64>>,
-}
-
-/// The sum of the refunds that were made at the provider. `version` is the payment's, as in the next two types.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct OutsideRefunds {
-    pub version: u64,
-    pub outside_minor: u64,
-    pub failure: Option<String>,
-}
-
-/// The refunds that were made at the provider, oldest first, and the cost of disputes about a part.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct ProviderRefunds {
-    pub version: u64,
-    pub refunds: Vec<ReportedBody>,
-    pub disputed_minor: Option<u64>,
 }
 
 #[derive(Serialize, Deserialize)]
 pub struct Movements {
+    /// The payment's version.
     pub version: u64,
     pub report: ChargeReport,
-}
-
-/// A refund as the provider lists it.
-#[derive(Serialize, Deserialize, ToSchema)]
-#[schema(as = ReportedRefund)]
-#[serde(rename_all = "camelCase")]
-pub struct ReportedBody {
-    /// The provider's id.
-    pub id: String,
-    pub amount_minor: u64,
-    /// `pending`, `done`, or `failed` with `failure`.
-    #[schema(value_type = String)]
-    pub result: RepaymentState,
-    pub failure: Option<String>,
-}
-
-impl From<ReportedBody> for ReportedRefund {
-    fn from(ReportedBody { id, amount_minor, result, failure }: ReportedBody) -> ReportedRefund {
-        let state = match result {
-            RepaymentState::Pending => ReportedState::Pending,
-            RepaymentState::Done => ReportedState::Done,
-            RepaymentState::Failed => ReportedState::Failed(failure.unwrap_or_default()),
-        };
-        ReportedRefund { id, amount_minor, state }
-    }
 }

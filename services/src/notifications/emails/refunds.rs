@@ -1,6 +1,6 @@
 //! Emails about returned money: refunds, refund requests and lost disputes.
 //!
-//! From cluster version 6, a refund has its own events, and its emails name its tickets and amount. The events of its
+//! A refund has its own events, and its emails name its tickets and amount. The events of its
 //! order and payment then cause emails only for money that was returned directly at the provider.
 //!
 //! A seller who sends tickets also hears of refusals, cancellations and refunds of a part, because they decide none.
@@ -57,7 +57,8 @@ impl MoneyBack {
         Ok(found(mailer.api.get(&format!("/api/services/orders/{order}")).await)?.unwrap_or_default())
     }
 
-    /// Returns whether a refund's own event reports a change of the order, below cluster version 8.
+    /// Returns whether a refund's own event reports a change of the order. Events from before cluster version 8 do not
+    /// name their refund.
     fn reports(&self, order_version: u64) -> bool {
         let mut own =
             self.refunds.iter().filter(|it| !it.reason.is_some_and(|reason| is_providers(reason, it.channel)));

@@ -70,7 +70,6 @@ async fn tell_watcher(
     ticket: TicketId,
     mut content: EmailContent,
 ) -> Result<(), HandlerError> {
-    // A cluster below version 7 has no such link.
     let link = mailer.api.get::<UnsubscribeLink>(&format!("/api/services/users/{watcher}/watches/{ticket}")).await;
     if let Some(link) = found(link)? {
         content.unsubscribe = Some(Unsubscribe::OneClick(link.url));

@@ -111,7 +111,7 @@ impl Deliverer {
     async fn post(&self, event: &WebhookEvent) -> Result<ReceiverResponse, reqwest::Error> {
         let body = serde_json::to_vec(event).expect("our own types are JSON");
         let now_s = now_ms() / 1_000;
-        let signatures = self.endpoint.secrets().iter().map(|secret| sign(secret, &event.id, now_s, &body).0);
+        let signatures = self.endpoint.secrets.iter().map(|secret| sign(secret, &event.id, now_s, &body).0);
         let signatures: Vec<String> = signatures.collect();
         let request = self
             .http
@@ -127,8 +127,7 @@ impl Deliverer {
     }
 
     /// Disables the webhook, whose receiver returned 410 at `at_ms`, until an operator enables it again. Returns
-    /// whether that was possible. A cluster at version 1 cannot do this. There the events are retried like any other
-    /// rejected ones.
+    /// whether that was possible. Otherwise the event is retried like any other rejected one.
     async fn disable(&self, at_ms: u64) -> bool {
         let Endpoint { id, url, .. } = &self.endpoint;
         if !self.gone.begin(id) {
@@ -236,7 +235,7 @@ mod tests {
     fn deliverer() -> Deliverer {
         let key = ServiceKey::from_seed(Service::Notifications, &[1; SEED_BYTES]);
         let endpoint = json!({
-            "id": "w1", "url": "http://127.0.0.1/", "secret": "whsec_c2VjcmV0", "eventTypes": [],
+            "id": "w1", "url": "http://127.0.0.1/", "secrets": ["whsec_c2VjcmV0"], "eventTypes": [],
             "createdAt": "2023-11-14T00:00:00.000Z",
         });
         Deliverer {

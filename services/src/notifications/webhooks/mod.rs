@@ -68,9 +68,7 @@ const BATCH_MAX: usize = 128;
 pub(super) struct Endpoint {
     id: String,
     url: String,
-    secret: String,
-    /// All secrets that sign a request, the current one first. Nodes of older builds do not list them.
-    #[serde(default)]
+    /// All secrets that sign a request, the current one first.
     secrets: Vec<String>,
     /// Nothing is posted.
     #[serde(default)]
@@ -83,10 +81,6 @@ pub(super) struct Endpoint {
 }
 
 impl Endpoint {
-    fn secrets(&self) -> &[String] {
-        if self.secrets.is_empty() { std::slice::from_ref(&self.secret) } else { &self.secrets }
-    }
-
     /// Returns how far back its consumer begins to read. A receiver gets the events since its webhook was registered,
     /// by the ledger's clock. The broker knows only its own, so earlier events are read, too, and skipped.
     fn reads_back(&self, now_ms: u64) -> Duration {
@@ -282,7 +276,7 @@ mod tests {
     #[test]
     fn a_ledger_clock_that_is_ahead_hides_no_event() {
         let listed = serde_json::json!({
-            "id": "1", "url": "http://receiver.example/", "secret": "", "eventTypes": [], "createdAt": "2026-12-23T12:00:05.000Z"
+            "id": "1", "url": "http://receiver.example/", "secrets": [], "eventTypes": [], "createdAt": "2026-12-23T12:00:05.000Z"
         });
         let endpoint: Endpoint = serde_json::from_value(listed).expect("a webhook as it is listed");
         let created_ms = endpoint.created_at.ms;

@@ -1,10 +1,10 @@
 //! The one comparison of the provider's transfers with the ledger. It serves each attempt of a transfer, webhooks,
 //! restores and `reconcile`, which differ only in the transfers that they list.
 //!
-//! The ledger works out what its books lack. Below cluster version 9, it takes only the transfers that it has requested.
+//! The ledger works out what its books lack.
 
 use holdfast_events::wire::payments::payouts::{TransferComparison, TransferDifference};
-use holdfast_ledger::command::{PayoutReport, ReportedTransfer};
+use holdfast_ledger::command::ReportedTransfer;
 use holdfast_ledger::limits::REPORTED_TRANSFERS_MAX;
 
 use super::work::Round;
@@ -14,8 +14,6 @@ use crate::payments::provider::ProviderError;
 use crate::payments::step_error::StepError;
 
 const PATH: &str = "/api/services/transfer-comparisons";
-/// A comparison after a restore begins this long before the restored entry, for clocks that differ.
-pub const RESTORE_MARGIN_S: u64 = 86_400;
 /// The most differences that a comparison returns. It books all of them.
 const DIFFERENCES_MAX: usize = 100_000;
 
@@ -26,7 +24,7 @@ pub enum Purpose<'a> {
     Attempt(&'a NewTransfer),
     /// It books what is missing of these transfers.
     Record(TransferFilter<'a>),
-    /// It only returns the differences of all transfers. Since version 9 of the cluster.
+    /// It only returns the differences of all transfers.
     Check,
 }
 
@@ -67,17 +65,12 @@ pub async fn compare(round: &Round<'_>, purpose: Purpose<'_>) -> Result<Compared
         let page = round.provider.transfers(filter, after.as_deref()).await?;
         let mut reported = Vec::new();
         for listed in page.transfers {
-            let request = listed.request();
-            let is_attempted = attempted.is_some() && request.as_ref() == attempted;
+            let is_attempted = attempted.is_some() && listed.request().as_ref() == attempted;
             let is_ours = is_attempted || is_of_ledger(round, &listed);
             compared.transfers += 1;
             compared.has_request |= is_attempted;
-            if round.compares_transfers {
-                let request = listed.transfer.request.filter(|_| is_ours);
-                reported.push(ReportedTransfer { request, ..listed.transfer });
-            } else if let Some(request) = request.filter(|_| is_attempted || (is_ours && attempted.is_none())) {
-                round.report_for(round.kind, PayoutReport::Transfer(request.made(listed.transfer.id))).await?;
-            }
+            let request = listed.transfer.request.filter(|_| is_ours);
+            reported.push(ReportedTransfer { request, ..listed.transfer });
         }
         for transfers in reported.chunks(REPORTED_TRANSFERS_MAX) {
             let record = !matches!(purpose, Purpose::Check);

@@ -19,7 +19,7 @@ use holdfast_ledger::planted::{Bug, at_work};
 use tokio::time::Instant;
 use tracing::warn;
 
-use super::comparison::{CompareError, Purpose, RESTORE_MARGIN_S, compare};
+use super::comparison::{CompareError, Purpose, compare};
 use super::work::{Round, reason};
 use crate::payments::payout_provider::{NewTransfer, TransferFilter};
 use crate::payments::provider::ProviderError;
@@ -42,8 +42,8 @@ pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: D
         if work.provider != round.kind {
             return Ok(());
         }
-        if let Some(since_s) = work.compare_since {
-            return compare_restored(round, &work, since_s).await;
+        if work.compare_since.is_some() {
+            return compare_restored(round, &work).await;
         }
         open.extend(work.transfers.iter().map(|request| request.payout));
         let is_due = |it: &&OpenRequest| retries.get(&it.payout).is_none_or(|(_, end)| Instant::now() >= *end);
@@ -71,7 +71,7 @@ fn is_void(work: &Work, request: &OpenRequest) -> bool {
 
 async fn attempt(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Result<(), StepError> {
     let new = NewTransfer::from(request);
-    match settle(round, work, request).await {
+    match settle(round, request).await {
         Ok(Some(report)) => Ok(round.report(work, report).await?),
         Ok(None) => Ok(()),
         Err(CompareError::Provider(error)) if request.failure != Some(reason(&error)) => {
@@ -84,14 +84,13 @@ async fn attempt(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Resul
 
 /// Returns the report that closes a request, or `None` if it is closed or has to wait. After an error, nobody knows
 /// whether it has a transfer.
-async fn settle(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Result<Option<PayoutReport>, CompareError> {
+async fn settle(round: &Round<'_>, request: &OpenRequest) -> Result<Option<PayoutReport>, CompareError> {
     let new = NewTransfer::from(request);
     if !at_work(Bug::PayoutRetryPaysAgain) && compare(round, Purpose::Attempt(&new)).await?.has_request {
         return Ok(None);
     }
     // The comparison takes time, and may have changed what is due.
-    let fresh = if round.compares_transfers { Some(round.read_of(new.seller).await?) } else { None };
-    let work = fresh.as_ref().unwrap_or(work);
+    let work = &round.read_of(new.seller).await?;
     let Some(request) = work.transfers.iter().find(|open| open.payout == new.payout) else { return Ok(None) };
     if is_void(work, request) {
         return Ok(Some(no_transfer(&new, None, true)));
@@ -112,8 +111,7 @@ async fn settle(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Result
 
 /// Tells a balance that is too low from a currency in which the shop has none. A key need not have the right for that.
 async fn explained(round: &Round<'_>, new: &NewTransfer, code: String) -> String {
-    let may_be_currency = round.compares_transfers && code.starts_with(BALANCE_TOO_LOW);
-    if may_be_currency && round.provider.settles_in(new.currency).await == Ok(false) {
+    if code.starts_with(BALANCE_TOO_LOW) && round.provider.settles_in(new.currency).await == Ok(false) {
         return CURRENCY_NOT_SETTLED.into();
     }
     code
@@ -130,8 +128,7 @@ fn no_transfer(new: &NewTransfer, error: Option<&ProviderError>, is_final: bool)
 }
 
 /// Books what a restore has lost. That can be the reversal of a transfer of any age.
-async fn compare_restored(round: &Round<'_>, work: &Work, since_s: u64) -> Result<(), StepError> {
-    let since_s = since_s.min(round.api.now_s()).saturating_sub(RESTORE_MARGIN_S);
-    compare(round, Purpose::Record(TransferFilter::Since(if round.compares_transfers { 0 } else { since_s }))).await?;
+async fn compare_restored(round: &Round<'_>, work: &Work) -> Result<(), StepError> {
+    compare(round, Purpose::Record(TransferFilter::Since(0))).await?;
     Ok(round.report(work, PayoutReport::Compared { lineage: work.lineage, paused: work.paused }).await?)
 }

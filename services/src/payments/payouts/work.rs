@@ -9,7 +9,6 @@ use serde_json::Value;
 use crate::client::{RequestError, Signed};
 use crate::payments::payout_provider::PayoutProvider;
 use crate::payments::provider::{PaymentProvider, ProviderError, ProviderKind, cut};
-use crate::versions::Versioned;
 
 const PATH: &str = "/api/services/payouts";
 
@@ -20,8 +19,6 @@ pub struct Round<'a> {
     pub kind: ProviderKind,
     /// The names under which this ledger's transfers are made. New ones get the first, as charges do.
     pub ledger_names: Vec<String>,
-    /// Whether the cluster is at version 9, so that it books all transfers and their reversals.
-    pub compares_transfers: bool,
 }
 
 impl<'a> Round<'a> {
@@ -32,11 +29,10 @@ impl<'a> Round<'a> {
             provider: provider.payouts()?,
             kind: provider.kind(),
             ledger_names: deployment.shop_names.clone(),
-            compares_transfers: deployment.compares_transfers(),
         })
     }
 
-    /// Reads the work with the requests for one seller. Since version 9 of the cluster.
+    /// Reads the work with the requests for one seller.
     pub async fn read_of(&self, seller: UserId) -> Result<Work, RequestError> {
         self.api.get(&format!("{PATH}?seller={seller}")).await
     }
@@ -50,11 +46,7 @@ impl<'a> Round<'a> {
     }
 
     pub async fn report(&self, work: &Work, report: PayoutReport) -> Result<(), RequestError> {
-        self.report_for(work.provider, report).await
-    }
-
-    pub async fn report_for(&self, provider: ProviderKind, report: PayoutReport) -> Result<(), RequestError> {
-        let record = PayoutRecord { provider, report: Box::new(report) };
+        let record = PayoutRecord { provider: work.provider, report: Box::new(report) };
         self.api.post::<Value>(PATH, &record).await.map(drop)
     }
 }

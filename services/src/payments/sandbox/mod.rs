@@ -10,7 +10,6 @@ mod charge_line;
 pub mod payouts;
 
 pub use charge_line::ChargeLine;
-pub(super) use charge_line::INTENT_PREFIX;
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -20,7 +19,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use tokio::time::sleep;
 
-use self::charge_line::{declined, refused};
+use self::charge_line::{INTENT_PREFIX, declined, refused};
 use super::payout_provider::PayoutProvider;
 use super::provider::{
     Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund,

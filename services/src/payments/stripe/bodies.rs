@@ -394,17 +394,9 @@ mod tests {
             MoneyBack::of(intent.amount_minor, refunds.into_iter().map(|it| it.listed(&intent.currency)).collect(), [])
         };
         let refunds = vec![refund("pending", 100_000), refund("succeeded", 250_000)];
-        let back = money_back(&charge("isk", 500_000), refunds);
-        assert_eq!((back.refunded_minor, back.refund_failure), (2_500, None));
-        let usd = charge("usd", 2_000);
-        let back = money_back(&usd, vec![refund("failed", 2_000), refund("succeeded", 500)]);
-        assert_eq!((back.refunded_minor, back.refund_failure.as_deref()), (500, Some("refund_failed")));
-        let back = money_back(&usd, vec![refund("succeeded", 300), refund("failed", 500)]);
-        assert_eq!(
-            (back.refunded_minor, back.refund_failure.as_deref()),
-            (300, Some("refund_failed")),
-            "the older one"
-        );
+        assert_eq!(money_back(&charge("isk", 500_000), refunds).refunded_minor, 2_500);
+        let back = money_back(&charge("usd", 2_000), vec![refund("failed", 2_000), refund("succeeded", 500)]);
+        assert_eq!((back.refunded_minor, back.refunds[0].state.failure()), (500, Some("refund_failed")));
     }
 
     #[test]

@@ -4,7 +4,7 @@ use super::*;
 
 #[tokio::test(start_paused = true)]
 async fn each_operator_is_told_once_of_a_lasting_problem_and_once_of_its_end() {
-    let (routes, sent) = (Routes::default(), SentEmails::default());
+    let (routes, sent) = (Routes::with_buyer("Floor"), SentEmails::default());
     let key = ServiceKey::from_seed(Service::Notifications, &[1; 32]);
     let api = Signed::new(Arc::new(routes.clone()), key, "holdfast", Arc::new(|| TIME_MS));
     let sender = "tickets@example.org".parse().unwrap();

@@ -109,6 +109,7 @@ impl Routes {
         );
         routes.set(format!("GET /api/services/tickets/{ticket}/watchers"), 200, json!([buyer]));
         routes.set("GET /api/services/webhooks", 200, json!([]));
+        routes.set("GET /api/branding", 200, json!({ "name": "Holdfast" }));
         routes
     }
 }

@@ -86,7 +86,7 @@ async fn serve(listener: tokio::net::TcpListener, router: Router) {
 /// Returns the list with one webhook, which has these further members.
 fn listed(url: &str, event_types: &[&str], more: Value) -> Value {
     let mut webhook = json!({
-        "id": id(8).to_string(), "url": url, "secret": SECRET, "eventTypes": event_types,
+        "id": id(8).to_string(), "url": url, "secrets": [SECRET], "eventTypes": event_types,
         "createdAt": "2023-11-14T00:00:00.000Z",
     });
     let members = webhook.as_object_mut().expect("an object");

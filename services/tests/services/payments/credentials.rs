@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_ledger::command::{Command, RefundPart, Service};
-use holdfast_ledger::version::Feature;
 use holdfast_services::client::{Api, RequestError, Signed};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::payments::provider::ProviderError;
@@ -60,35 +59,31 @@ async fn a_signed_in_person_is_no_service_and_a_service_no_person() {
     assert_eq!(response.status(), 401);
 }
 
-/// Below the version, each instance has the keys of older releases.
 #[tokio::test(start_paused = true)]
 async fn instances_with_different_keys_send_an_attempt_under_one_idempotency_key() {
-    for (version, agree) in [(Feature::KeyScopes.since(), true), (Feature::KeyScopes.since() - 1, false)] {
-        let (world, provider) = (World::at_version(usual(), version).await, Arc::new(Scripted::default()));
-        let (_, order, payment) = world.paid_with("tok_visa").await;
-        let new_key = ServiceKey::from_seed(Service::Payments, &[9; 32]);
-        world.as_system(new_key.register()).await;
-        let new_api = Signed::new(Arc::new(world.api()), new_key, "holdfast", clock::wall());
-        let instances = [world.saga(provider.clone()), world.saga_by(new_api, provider.clone())];
-        let both_try = async || {
-            for instance in &instances {
-                instance.drive(payment.parse().unwrap()).await;
-            }
-        };
-        let no_response = ProviderError::Unreachable("timeout".into());
-        provider.refuses(Some(no_response.clone()));
-        both_try().await;
-        let confirmations = provider.confirmation_keys();
-
-        provider.refuses(None);
-        both_try().await;
-        let part = RefundPart::Amount("5".parse().unwrap());
-        world.as_system(Command::RefundLines { order: order.parse().unwrap(), part }).await;
-        provider.refunds(Err(no_response));
-        both_try().await;
-        for keys in [confirmations, provider.refund_keys()] {
-            assert_eq!((keys.len(), keys[0] == keys[1]), (2, agree), "{keys:?}");
-            assert!(agree || keys[0].contains(key(Service::Payments).key_id()), "{keys:?}");
+    let (world, provider) = (World::new(usual()).await, Arc::new(Scripted::default()));
+    let (_, order, payment) = world.paid_with("tok_visa").await;
+    let new_key = ServiceKey::from_seed(Service::Payments, &[9; 32]);
+    world.as_system(new_key.register()).await;
+    let new_api = Signed::new(Arc::new(world.api()), new_key, "holdfast", clock::wall());
+    let instances = [world.saga(provider.clone()), world.saga_by(new_api, provider.clone())];
+    let both_try = async || {
+        for instance in &instances {
+            instance.drive(payment.parse().unwrap()).await;
         }
+    };
+    let no_response = ProviderError::Unreachable("timeout".into());
+    provider.refuses(Some(no_response.clone()));
+    both_try().await;
+    let confirmations = provider.confirmation_keys();
+
+    provider.refuses(None);
+    both_try().await;
+    let part = RefundPart::Amount("5".parse().unwrap());
+    world.as_system(Command::RefundLines { order: order.parse().unwrap(), part }).await;
+    provider.refunds(Err(no_response));
+    both_try().await;
+    for keys in [confirmations, provider.refund_keys()] {
+        assert_eq!((keys.len(), &keys[0]), (2, &keys[1]));
     }
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_ledger::command::{Command, Service};
-use holdfast_ledger::version::Feature;
 use holdfast_relay::outbox::{NodeOutbox, Outbox};
 use holdfast_relay::publisher::acknowledge_alone;
 use holdfast_services::payments::PaymentProgress;
@@ -17,18 +16,6 @@ use tokio::time::sleep;
 
 use super::stripe::serve;
 use super::world::{World, usual};
-
-#[tokio::test(start_paused = true)]
-async fn below_version_6_the_sandbox_takes_no_payment_after_a_charge_at_stripe() {
-    let world = World::at_version(usual(), Feature::Deployment.since() - 1).await;
-    let (_, _, earlier) = world.paid_with("pm_1").await;
-    let (api, path) = (world.signed(Service::Payments), format!("/api/services/payments/{earlier}/intent"));
-    api.post::<Value>(&path, &json!({ "intentId": "pi_3Nx" })).await.expect("recorded");
-    let (sandbox, (_, _, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
-    let saga = world.saga(sandbox.clone());
-    assert_eq!(saga.drive(payment.parse().unwrap()).await, PaymentProgress::Waits);
-    assert!(saga.has_wrong_provider() && sandbox.charges().is_empty());
-}
 
 #[tokio::test(start_paused = true)]
 async fn the_sandbox_takes_no_payment_from_the_moment_the_cluster_has_stripe() {

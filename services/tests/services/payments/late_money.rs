@@ -7,6 +7,7 @@ use std::time::Duration;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities::BALANCE_INSUFFICIENT;
 use holdfast_ledger::id::PaymentId;
+use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::provider::{ChargeStatus, PaymentProvider, ProviderError, ProviderRefund, Refund};
 use holdfast_services::payments::reconcile::reconcile;
 use holdfast_services::payments::sandbox::Sandbox;
@@ -75,6 +76,16 @@ async fn a_late_refund_that_was_sent_before_version_10_is_finished_once() {
     buyer.settled(&payment, "refunded").await;
     assert_eq!(bank.refunds_of(&charge).len(), 1);
     assert_eq!(reconcile(&world.signed(Service::Payments), &*bank).await.unwrap().differences, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sandbox_that_has_lost_its_memory_still_refunds_late_money() {
+    let (world, bank) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+    let (mut buyer, payment, _) = late_payment(&world, &bank).await;
+    assert_eq!(world.saga(bank).drive(payment.parse().unwrap()).await, PaymentProgress::Done);
+    world.start(Arc::new(Sandbox::default()));
+    buyer.settled(&payment, "refunded").await;
+    assert_eq!(lost_charges(&world).await[0]["status"], "refunded");
 }
 
 #[tokio::test(start_paused = true)]

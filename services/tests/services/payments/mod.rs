@@ -7,6 +7,7 @@ mod daily_run;
 mod deployment;
 mod late_money;
 mod money_back;
+mod old_data;
 mod ordering;
 mod partial_refunds;
 mod payouts;

@@ -8,7 +8,7 @@ use holdfast_ledger::command::{Command, RefundPart, ReportedRefund, ReportedStat
 use holdfast_ledger::entities;
 use holdfast_ledger::id::{Id, RefundId};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::version::{Feature, Version, Versions};
+use holdfast_services::client::RequestError;
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{Dispute, NewRefund, PaymentProvider, ProviderError, RefundTag};
@@ -31,11 +31,7 @@ struct Paid {
 
 impl Paid {
     async fn new() -> Paid {
-        Paid::at(Versions::SHIPPED.max).await
-    }
-
-    async fn at(version: Version) -> Paid {
-        let (world, bank) = (World::at_version(usual(), version).await, Arc::new(Sandbox::default()));
+        let (world, bank) = (World::new(usual()).await, Arc::new(Sandbox::default()));
         let (buyer, order, payment) = world.paid_with("tok_visa").await;
         assert_eq!(world.saga(bank.clone()).drive(payment.parse().unwrap()).await, PaymentProgress::Done);
         let intent = bank.charges()[0].intent_id.clone();
@@ -101,38 +97,43 @@ async fn a_lost_response_and_a_forgotten_key_pay_once() {
 
 /// Release f9c267a refunds all that is left of a charge whenever `next` is `refund`.
 #[tokio::test(start_paused = true)]
-async fn an_old_service_is_shown_only_the_refund_of_all_that_is_left() {
-    let mut paid = Paid::at(Feature::RefundRecords.since()).await;
-    let (api, path) =
-        (paid.world.signed(Service::Payments), format!("/api/services/payments/{}/refunded", paid.payment));
+async fn an_old_service_is_not_shown_a_partial_refund_and_its_steps_are_rejected() {
+    let paid = Paid::new().await;
     paid.refund("5").await;
-    assert_eq!(paid.world.payment(&paid.payment).await["next"], Value::Null);
-    assert_eq!(api.post::<Value>(&path, &json!({})).await.unwrap_err().code(), Some("payment_conflict"));
-    paid.work(paid.bank.clone()).await;
-    paid.refund("15").await;
-    assert_eq!(paid.world.payment(&paid.payment).await["next"], "refund");
-    paid.bank.refund("", &paid.intent).await.unwrap();
-    api.post::<Value>(&path, &json!({})).await.unwrap();
-    assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 1_500]], 2_000]));
-    assert_eq!(paid.buyer.order_status(&paid.order).await, "refunded");
+    let before = paid.world.payment(&paid.payment).await;
+    assert_eq!(before["next"], Value::Null);
+    let api = paid.world.signed(Service::Payments);
+    let done = json!({ "refundId": before["refunds"][0]["id"], "attempt": 0, "result": "done" });
+    for step in ["refunded", "refund-result"] {
+        let sent = api.post::<Value>(&format!("/api/services/payments/{}/{step}", paid.payment), &done).await;
+        assert!(matches!(sent, Err(RequestError::Refused { status: 400, .. })), "{sent:?}");
+    }
+    assert_eq!(paid.recorded().await, json!([[["requested", 500]], 0]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refund_fails_unsent_if_the_provider_does_not_list_the_earlier_ones() {
+    let paid = Paid::new().await;
+    paid.refund("5").await;
+    let hiding = Arc::new(Scripted { bank: paid.bank.clone(), hides_refunds: true, ..Scripted::default() });
+    assert_eq!(paid.work(hiding).await, PaymentProgress::Done);
+    assert_eq!((paid.recorded().await, paid.paid_back()), (json!([[["failed", 500]], 0]), Vec::new()));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_refund_that_a_restore_lost_is_not_paid_again() {
-    for version in [Feature::RefundRecords.since(), Feature::Journal.since()] {
-        let paid = Paid::at(version).await;
-        paid.pay_back(RefundId(Id::mint(0, 1_000_000, 0)), 0, 500).await;
-        paid.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
-        paid.refund("5").await;
-        assert_eq!(paid.work(paid.bank.clone()).await, PaymentProgress::Done);
-        assert_eq!(paid.paid_back(), [500]);
-        assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 0]], 500]));
-    }
+    let paid = Paid::new().await;
+    paid.pay_back(RefundId(Id::mint(0, 1_000_000, 0)), 0, 500).await;
+    paid.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    paid.refund("5").await;
+    assert_eq!(paid.work(paid.bank.clone()).await, PaymentProgress::Done);
+    assert_eq!(paid.paid_back(), [500]);
+    assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 0]], 500]));
 }
 
 #[tokio::test(start_paused = true)]
-async fn below_version_8_a_pending_refund_is_not_paid_again_after_its_key_has_expired() {
-    let paid = Paid::at(Feature::RefundRecords.since()).await;
+async fn a_pending_refund_is_not_paid_again_after_its_key_has_expired() {
+    let paid = Paid::new().await;
     paid.refund("5").await;
     let slow = Arc::new(Scripted { bank: paid.bank.clone(), has_pending_refunds: true, ..Scripted::default() });
     paid.work(Arc::new(Forgetful::new(paid.bank.clone()))).await;
@@ -159,12 +160,7 @@ async fn a_key_that_repeats_an_earlier_refund_is_replaced() {
 
 #[tokio::test(start_paused = true)]
 async fn a_refund_in_the_dashboard_is_counted_apart_and_shrinks_ours() {
-    for version in [Feature::LineRefunds.since(), Feature::RefundRecords.since(), Feature::Journal.since()] {
-        dashboard_shrinks_ours(Paid::at(version).await).await;
-    }
-}
-
-async fn dashboard_shrinks_ours(mut paid: Paid) {
+    let mut paid = Paid::new().await;
     paid.refund("5").await;
     paid.work(paid.bank.clone()).await;
     paid.bank.give_back(&paid.intent, Some(300)).unwrap();
@@ -239,33 +235,30 @@ async fn reconcile_knows_partial_refunds_and_finds_one_that_was_paid_twice() {
 
 #[tokio::test(start_paused = true)]
 async fn a_refund_that_was_paid_twice_is_listed_until_an_operator_settles_it() {
-    let since = Feature::RepeatedRefunds.since();
-    for (version, amounts) in [(since, json!([5])), (since - 1, json!([]))] {
-        let paid = Paid::at(version).await;
-        let mut operator = paid.world.operator().await;
-        let mut listed = async || {
-            let rows = operator.get("/api/operator/payments?state=troubled").await;
-            let amounts: Vec<_> = rows.as_array().unwrap().iter().map(|row| row["repeatedAmount"].clone()).collect();
-            let problems = operator.get("/api/operator/problems").await;
-            assert_eq!(problems[0]["kind"] == "payments_failed", !amounts.is_empty(), "{problems}");
-            json!(amounts)
-        };
-        paid.refund("5").await;
-        paid.work(paid.bank.clone()).await;
-        paid.bank.give_back(&paid.intent, Some(500)).unwrap();
-        paid.watch_until(1_000).await;
-        assert_eq!(listed().await, json!([]), "a refund in the dashboard repeats nothing");
+    let paid = Paid::new().await;
+    let mut operator = paid.world.operator().await;
+    let mut listed = async || {
+        let rows = operator.get("/api/operator/payments?state=troubled").await;
+        let amounts: Vec<_> = rows.as_array().unwrap().iter().map(|row| row["repeatedAmount"].clone()).collect();
+        let problems = operator.get("/api/operator/problems").await;
+        assert_eq!(problems[0]["kind"] == "payments_failed", !amounts.is_empty(), "{problems}");
+        json!(amounts)
+    };
+    paid.refund("5").await;
+    paid.work(paid.bank.clone()).await;
+    paid.bank.give_back(&paid.intent, Some(500)).unwrap();
+    paid.watch_until(1_000).await;
+    assert_eq!(listed().await, json!([]), "a refund in the dashboard repeats nothing");
 
-        paid.pay_back(paid.bank.refunds_of(&paid.intent)[1].tag.as_ref().unwrap().id, 0, 500).await;
-        paid.watch_until(1_500).await;
-        assert_eq!(listed().await, amounts);
+    paid.pay_back(paid.bank.refunds_of(&paid.intent)[1].tag.as_ref().unwrap().id, 0, 500).await;
+    paid.watch_until(1_500).await;
+    assert_eq!(listed().await, json!([5]));
 
-        let order = paid.order.parse().unwrap();
-        paid.world.as_system(Command::SettleOverpayment { order, tagged: Default::default() }).await;
-        paid.bank.give_back(&paid.intent, Some(100)).unwrap();
-        paid.watch_until(1_600).await;
-        assert_eq!(listed().await, json!([]));
-    }
+    let order = paid.order.parse().unwrap();
+    paid.world.as_system(Command::SettleOverpayment { order, tagged: Default::default() }).await;
+    paid.bank.give_back(&paid.intent, Some(100)).unwrap();
+    paid.watch_until(1_600).await;
+    assert_eq!(listed().await, json!([]));
 }
 
 #[tokio::test(start_paused = true)]

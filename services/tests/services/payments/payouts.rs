@@ -6,7 +6,6 @@ use std::time::Duration;
 use holdfast_events::wire::payments::payouts::Work;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::PayoutId;
-use holdfast_ledger::version::{Version, Versions};
 use holdfast_services::payments::payout_provider::{NewTransfer, PayoutProvider, TransferFilter};
 use holdfast_services::payments::provider::{PaymentProvider, ProviderKind};
 use holdfast_services::payments::reconcile::{Kind, reconcile, record};
@@ -27,11 +26,7 @@ struct Shop {
 impl Shop {
     /// Returns the shop, and the open request for the seller's money.
     async fn with_request() -> (Shop, NewTransfer) {
-        Shop::at_version(Versions::SHIPPED.max).await
-    }
-
-    async fn at_version(version: Version) -> (Shop, NewTransfer) {
-        let world = World::at_version(usual(), version).await;
+        let world = World::new(usual()).await;
         let (mut seller, mut buyer) = (world.person().await, world.person().await);
         let mut shop = Shop { operator: world.operator().await, world, bank: Arc::default() };
         shop.set_policy(json!({ "enabled": true, "feePercent": "0", "delayDays": 0 })).await;
@@ -181,15 +176,4 @@ async fn a_restore_to_before_the_first_payout_finds_the_transfers_and_pauses() {
     shop.serve(ProviderKind::StripeTest).await;
     assert_eq!(shop.balance().await["paidOut"], 5);
     assert_eq!(shop.operator.get("/api/operator/payout-policy").await["paused"], true);
-}
-
-#[tokio::test(start_paused = true)]
-async fn below_version_9_a_comparison_books_only_the_ledgers_own_transfers() {
-    let (mut shop, request) = Shop::at_version(8).await;
-    shop.send_outside(&request, 500).await;
-    shop.payouts().transfer("made", &shop.world.shop_name(), &request).await.unwrap();
-    shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
-    shop.serve(ProviderKind::StripeTest).await;
-    let balance = shop.balance().await;
-    assert_eq!((&balance["paidOut"], &balance["requested"]), (&json!(20), &Value::Null), "{balance}");
 }

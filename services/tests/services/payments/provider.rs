@@ -111,6 +111,8 @@ pub struct Scripted {
     pub repeats_void_error: bool,
     /// Whether all refunds are listed as pending.
     pub has_pending_refunds: bool,
+    /// Whether the list of refunds is rejected.
+    pub hides_refunds: bool,
     /// A refund that every charge lists as its oldest.
     pub earlier_refund: Option<ProviderRefund>,
     /// The name of the ledger that all listed charges carry.
@@ -232,6 +234,9 @@ impl PaymentProvider for Scripted {
         intent_id: &'a str,
         currency: &'a str,
     ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
+        if self.hides_refunds {
+            return std::future::ready(Err(ProviderError::Refused("resource_missing".into()))).boxed();
+        }
         let listed = |it: ProviderRefund| match self.has_pending_refunds {
             true => ProviderRefund { state: Refund::Pending, ..it },
             false => it,

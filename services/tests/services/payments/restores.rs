@@ -1,5 +1,5 @@
 //! A ledger whose lineage has risen, and a provider with charges that the ledger does not have. The system tests restore
-//! real backups; these cover the older cluster versions.
+//! real backups.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,15 +9,14 @@ use axum::body::Body;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::{Id, OrderId, PaymentId};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::version::Feature;
+use holdfast_ledger::version::SERVED_MIN;
 use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::payments::PaymentProgress;
-use holdfast_services::payments::provider::{Authorization, Charge, ChargeStatus, Dispute, PaymentProvider};
+use holdfast_services::payments::provider::{Authorization, Charge, ChargeStatus, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
@@ -61,30 +60,14 @@ pub fn lost_id() -> Id {
 }
 
 #[tokio::test(start_paused = true)]
-async fn below_version_6_a_lost_charge_is_refunded_before_its_order_is_charged_again() {
-    let world = World::at_version(usual(), Feature::Deployment.since() - 1).await;
-    let (sandbox, (mut buyer, order)) = (Arc::new(Sandbox::default()), world.order().await);
-    let lost = captured(&sandbox, order.parse().unwrap(), PaymentId(lost_id())).await;
-    let without_order = captured(&sandbox, OrderId(lost_id()), PaymentId(lost_id())).await;
-    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
-    let payment = buyer.pay(&order, "tok_visa").await;
-    world.start(sandbox.clone());
-    buyer.settled(&payment, "captured").await;
-    assert_eq!(sandbox.known(&lost).unwrap().standing, ChargeStatus::Refunded);
-    assert_eq!(sandbox.known(&without_order).unwrap().standing, ChargeStatus::Captured, "an operator decides");
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_payment_in_the_backup_continues_with_its_charge() {
-    for version in [Feature::Deployment.since() - 1, Feature::Deployment.since()] {
-        let world = World::at_version(usual(), version).await;
-        let (sandbox, (mut buyer, order, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
-        let charge = captured(&sandbox, order.parse().unwrap(), payment.parse().unwrap()).await;
-        world.as_system(Command::RaiseLineage { lineage: 1 }).await;
-        world.start(sandbox.clone());
-        assert_eq!(buyer.settled(&payment, "captured").await["intentId"], charge);
-        assert_eq!(sandbox.charges().iter().map(|line| line.captures).collect::<Vec<_>>(), [1]);
-    }
+    let world = World::new(usual()).await;
+    let (sandbox, (mut buyer, order, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
+    let charge = captured(&sandbox, order.parse().unwrap(), payment.parse().unwrap()).await;
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    world.start(sandbox.clone());
+    assert_eq!(buyer.settled(&payment, "captured").await["intentId"], charge);
+    assert_eq!(sandbox.charges().iter().map(|line| line.captures).collect::<Vec<_>>(), [1]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -139,10 +122,10 @@ async fn a_reconciliation_leaves_the_charges_of_another_ledger_alone() {
 
 #[tokio::test(start_paused = true)]
 async fn a_shop_keeps_its_name_through_new_keys_and_restores() {
-    for version in [Feature::ShopIds.since() - 1, Feature::ShopIds.since()] {
+    for version in [SERVED_MIN, SERVED_MIN + 1] {
         let world = World::at_version(usual(), version).await;
         let name = world.shop_name();
-        assert_eq!(name == key(Service::Payments).key_id(), !Feature::ShopIds.enabled(version));
+        assert_eq!(name == key(Service::Payments).key_id(), version == SERVED_MIN);
         let provider = Arc::new(Scripted { ledger: Some(name.clone()), ..Scripted::default() });
         let lost = created(&provider.bank, OrderId(lost_id()), PaymentId(lost_id())).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
@@ -183,21 +166,6 @@ async fn a_lost_charge_is_listed_with_its_refunds() {
     let mut refunded: Vec<_> = lost.iter().map(|it| it["journal"]["movements"][1]["amountMinor"].as_u64()).collect();
     refunded.sort();
     assert_eq!(refunded, [Some(500), Some(2_000)], "{lost:?}");
-}
-
-#[tokio::test(start_paused = true)]
-async fn below_version_10_a_disputed_charge_that_its_void_finds_captured_is_listed_for_operators() {
-    let world = World::at_version(usual(), Feature::LateRefunds.since() - 1).await;
-    let (sandbox, (_, order, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
-    let charge = captured(&sandbox, order.parse().unwrap(), payment.parse().unwrap()).await;
-    sandbox.dispute(&charge, Dispute { status: DisputeStatus::Opened, amount_minor: 2_000 }).unwrap();
-    let (api, path) = (world.signed(Service::Payments), format!("/api/services/payments/{payment}/authorized"));
-    let stale = api.post::<Value>(&path, &json!({ "fence": "0.0", "intentId": charge })).await;
-    assert_eq!(stale.unwrap_err().code(), Some("stale_fence"));
-    assert_eq!(world.saga(sandbox).drive(payment.parse().unwrap()).await, PaymentProgress::Done);
-    assert_eq!(world.payment(&payment).await["status"], "voided");
-    let lost: Value = api.get("/api/services/lost-charges").await.unwrap();
-    assert_eq!([&lost[0]["intentId"], &lost[0]["status"]], [charge.as_str(), "open"]);
 }
 
 /// The routes of a node that reads one order at a time, and rejects the other reads meanwhile.
