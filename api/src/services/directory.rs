@@ -99,9 +99,11 @@ pub async fn contact(
     let subject = match asked.about.as_deref() {
         None => Subject::Unknown,
         Some("all") => Subject::All,
+        Some(ids) if ids.split_terminator(',').count() > ORDER_TICKETS_MAX => {
+            return Err(ApiError::bad_field("about", "invalid", format!("about has at most {ORDER_TICKETS_MAX} ids")));
+        }
         Some(ids) => {
-            let ids = ids.split_terminator(',').take(ORDER_TICKETS_MAX);
-            Subject::Named(ids.map(|id| path_id(id, "about")).collect::<Result<_, _>>()?)
+            Subject::Named(ids.split_terminator(',').map(|id| path_id(id, "about")).collect::<Result<_, _>>()?)
         }
     };
     contact_for(&app, path_id(&id, "id")?, &subject, freshness).await

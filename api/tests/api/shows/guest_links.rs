@@ -159,6 +159,16 @@ async fn a_guest_who_is_paying_is_found_too_and_delays_the_erasure_of_their_addr
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_service_names_at_most_100_ids() {
+    let world = World::shared().await;
+    let (mut buyer, mut service) = (guest(Client::anonymous(&world.url)).await, mailer(world).await);
+    let (order, id) = (buy(&mut buyer, &new_email()).await, buyer.user_id().await);
+    let contact = |ids| format!("/api/services/users/{id}/contact?about={}", vec![order.as_str(); ids].join(","));
+    service.get(&contact(100)).await.is(200);
+    rejected(&service.get(&contact(101)).await, 400, "invalid", Some("about"));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_service_that_names_no_order_gets_a_link_to_one_at_most() {
     let (world, email) = (World::shared().await, new_email());
     let (mut buyer, mut service) = (guest(Client::anonymous(&world.url)).await, mailer(world).await);
