@@ -335,6 +335,16 @@ features! {
     ShopIds = 12,
     /// Stored events stay longer while their emails wait, and a restore begins their retention again.
     RestoredEvents = 12,
+    /// An action on money or tickets can name what its caller saw.
+    Expectations = 12,
+    /// Staff confirm that returned money has come again, and an amount to return that is far above the total.
+    CheckedBankMoney = 12,
+    /// A resale ends its reseller's request for a refund.
+    ResoldRequests = 12,
+    /// One order of the box office has named seats, and the best available of other categories.
+    MixedIssues = 12,
+    /// An order that was never paid leaves its till with its tickets.
+    UnpaidTills = 12,
 }
 
 impl Feature {

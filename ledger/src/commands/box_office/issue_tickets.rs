@@ -12,8 +12,10 @@
 //! - Without a method, the order stays a live lock: a *hold*. A seat that was kept back is kept back again when it ends.
 //! - Since version 9, a seat also stays kept back while it is sold, and the order has the organiser's language.
 //! - Since version 10, the command can name another language, and ask for standard prices in place of current ones.
+//! - Since version 12, an order with named seats can have the best available of other categories, such as add-ons.
 //!
-//! Stories: "the box office issues tickets", "a hold is confirmed or released".
+//! Stories: "the box office issues tickets", "a hold is confirmed or released", "the box office sells seats with other
+//! tickets".
 
 use std::collections::BTreeMap;
 
@@ -59,7 +61,7 @@ pub(super) fn run_before_waiting<S: Write>(
     let staff = caller.user()?;
     let show = entry.permitted_show(caller, issue.show, Permission::Issue)?;
     let name = checked_buyer(&issue.name, issue.email.as_deref(), tagged)?;
-    check_items(&issue.items)?;
+    check_items(&issue.items, entry.has(Feature::MixedIssues))?;
     check_open(entry, issue.show, &show)?;
     let plan = plan(entry, issue, &show, ahead)?;
     let is_free = issue.method == Some(IssueMethod::Complimentary);
@@ -133,14 +135,15 @@ fn seat_of(item: &IssueItem) -> Option<TicketId> {
     }
 }
 
-/// Checks that there are items, and that they all name another seat or none does.
-fn check_items(items: &[IssueItem]) -> Result<(), Refusal> {
+/// Checks that there are items, and that none names another's seat. Beside seats, the others must name their category.
+fn check_items(items: &[IssueItem], may_mix: bool) -> Result<(), Refusal> {
     if items.len() > ORDER_TICKETS_MAX {
         return Err(Refusal::TooManyTickets { max: ORDER_TICKETS_MAX as u32 });
     }
     let seats: Vec<TicketId> = items.iter().filter_map(seat_of).collect();
     let is_mixed = !seats.is_empty() && seats.len() < items.len();
-    if items.is_empty() || is_mixed || has_duplicates(&seats) {
+    let may_mix = may_mix && items.iter().all(|item| item.stock != IssueStock::Best(None));
+    if items.is_empty() || (is_mixed && !may_mix) || has_duplicates(&seats) {
         return Err(Refusal::Invalid { field: Field::Tickets });
     }
     Ok(())
@@ -183,6 +186,10 @@ fn plan<'a, S: Write>(
         };
         let category = category.filter(|id| show.categories.contains(id)).ok_or(Refusal::CategoryNotFound)?;
         plan.entry(category).or_default().push(item);
+    }
+    // The best seats of a category could be those that are named.
+    if plan.values().any(|items| items.iter().any(|item| seat_of(item).is_some() != seat_of(items[0]).is_some())) {
+        return Err(Refusal::Invalid { field: Field::Tickets }.into());
     }
     for (id, items) in plan.iter().filter(|(_, items)| seat_of(items[0]).is_none()) {
         let (category, quantity) = (entry.category_required(*id)?, items.len() as u32);

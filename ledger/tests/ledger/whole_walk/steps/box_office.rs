@@ -183,6 +183,9 @@ pub fn staff_order(w: &World, method: Option<IssueMethod>) -> Option<(Actor, Sta
     let (id, category) = w.category(&row, |it| it.stock.free > 0 || w.is_careless)?;
     let item = |stock, price_name| IssueItem { stock, price_name, price_seen: None };
     let items = match seat(w, show).filter(|_| w.one_in(3)) {
+        Some(seat) if w.has(Feature::MixedIssues) && w.one_in(2) => {
+            vec![item(IssueStock::Seat(seat), None), item(IssueStock::Best(Some(id)), None)]
+        }
         Some(seat) => vec![item(IssueStock::Seat(seat), None)],
         None => vec![item(IssueStock::Best(w.maybe(id)), price_name(w, &category)); w.any([1, 2])],
     };
