@@ -1,5 +1,5 @@
 //! A transfer ends the payer's request for the money of its tickets, because a refund would void the recipient's code.
-//! Since version 7 of the cluster.
+//! Since version 7 of the cluster. Since version 12, so does a resale, after which a refund would void nothing.
 
 use crate::entities::{Order, RequestedTicket, TicketAnswer};
 use crate::entry::{Entry, Stop};
@@ -12,12 +12,17 @@ use crate::storage::tables::Table;
 use crate::version::Feature;
 
 impl<S: Write> Entry<'_, S> {
-    fn is_transferred(&self, order: &Order, ticket: TicketId) -> Result<bool, StoreError> {
-        let is_enabled = Feature::HoldersAdmitted.enabled(self.state.meta.version);
-        Ok(is_enabled && self.ticket_required(ticket)?.holder(order) != order.user)
+    /// Returns how the payer has passed a ticket on, or `None` if they have it.
+    fn passed_on(&self, order: &Order, ticket: TicketId) -> Result<Option<Obstacle>, StoreError> {
+        let ticket = self.ticket_required(ticket)?;
+        Ok(if self.has(Feature::ResoldRequests) && ticket.is_resold() {
+            Some(Obstacle::Resold)
+        } else {
+            (self.has(Feature::HoldersAdmitted) && ticket.holder(order) != order.user).then_some(Obstacle::Transferred)
+        })
     }
 
-    /// Takes the tickets that an order's payer has given away out of their open request. Drops a request that then
+    /// Takes the tickets that an order's payer has passed on out of their open request. Drops a request that then
     /// asks for nothing.
     pub fn end_request_for_transferred(&mut self, id: OrderId) -> Result<(), StoreError> {
         let mut order = self.order_required(id)?;
@@ -32,7 +37,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let mut kept = Vec::new();
         for it in &request.tickets {
-            if it.answer != TicketAnswer::Open || !self.is_transferred(&order, it.ticket)? {
+            if it.answer != TicketAnswer::Open || self.passed_on(&order, it.ticket)?.is_none() {
                 kept.push(*it);
             }
         }
@@ -54,11 +59,11 @@ impl<S: Write> Entry<'_, S> {
         self.update_order(id, &mut order, EventType::OrderUpdated, |_| ())
     }
 
-    /// Rejects the grant of a request whose ticket was transferred before version 7.
+    /// Rejects the grant of a request whose ticket was transferred before version 7, or resold before version 12.
     pub fn check_not_transferred(&self, order: &Order, tickets: &[TicketId]) -> Result<(), Stop> {
         for ticket in tickets {
-            if self.is_transferred(order, *ticket)? {
-                return Err(Refusal::of_ticket(*ticket, Obstacle::Transferred).into());
+            if let Some(obstacle) = self.passed_on(order, *ticket)? {
+                return Err(Refusal::of_ticket(*ticket, obstacle).into());
             }
         }
         Ok(())

@@ -172,6 +172,9 @@ impl<S: Write> Entry<'_, S> {
         let refund_minor =
             if refund { resale.price_minor.min(self.state.refundable(resale.order, resale.ticket)?) } else { 0 };
         self.end_resale(id, resale, ResaleStatus::Sold { refund_minor })?;
+        if refund && self.has(Feature::ResoldRequests) {
+            self.end_request_for_transferred(resale.order)?;
+        }
         if refund_minor > 0 {
             self.owe_refund(resale.order, &[(resale.ticket, refund_minor)], RefundReason::Resale)?;
         }
