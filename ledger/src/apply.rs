@@ -61,14 +61,17 @@ impl<S: Write> Entry<'_, S> {
             return Ok(outcome);
         }
         self.note_language(&submitted.actor)?;
-        let merged = settle(commands::edit::merged(self, &caller, &submitted.command))?;
+        let merged = match self.begin_expecting(&submitted.command) {
+            Some(action) => Ok(Some(action)),
+            None => settle(commands::edit::merged(self, &caller, &submitted.command))?,
+        };
         let command = merged.as_ref().ok().and_then(Option::as_ref).unwrap_or(&submitted.command);
         self.is_by_user = caller.user().is_ok() && caller.operator().is_err();
         let settled = match &merged {
             Ok(_) => settle(commands::run(self, &caller, command))?,
             Err(refusal) => Err(refusal.clone()),
         };
-        self.is_by_user = false;
+        (self.is_by_user, self.expected) = (false, None);
         self.keep_language(&settled)?;
         self.review_touched()?;
         let settled = self.hide_draft(&caller, command, settled)?;

@@ -13,6 +13,10 @@ pub enum BankRefusal {
     /// Staff have recorded that the order's money goes back.
     RepaymentDue,
     Invalid(BankField),
+    /// Staff have returned money for the order, and do not say that it has come again.
+    Repaid,
+    /// The amount to return is far above the order's total, and staff have not confirmed it.
+    LargeAmount,
 }
 
 /// Why an order cannot be paid by bank transfer.

@@ -643,6 +643,11 @@ pub enum Refusal {
         ticket: TicketId,
     },
     Bank(BankRefusal),
+    /// The caller saw other tickets or another amount than these. Each is `None` if the action has none.
+    NotAsExpected {
+        amount: Option<(u64, Currency)>,
+        ticket_count: Option<u32>,
+    },
 }
 
 impl From<Unavailable> for Refusal {

@@ -312,6 +312,9 @@ refusal_codes! {
         "The order cannot be paid by bank transfer; see `reason`";
     Bank(BankRefusal::Awaited) => "awaits_bank_transfer", "The order waits for a bank transfer";
     Bank(BankRefusal::RepaymentDue) => "repayment_due", "Staff have recorded that the order's money goes back";
+    Bank(BankRefusal::Repaid) => "already_repaid", "Staff have returned the order's money; send `paidAgain` if it has come again";
+    Bank(BankRefusal::LargeAmount) => "large_amount", "The amount is over three times the total; send `largeAmount` if it is right";
+    NotAsExpected { .. } => "not_as_expected", "The tickets or the amount differ from `expected`; see `amount` and `ticketCount`";
     StartInPast | Bank(BankRefusal::Invalid(_)) | Answer(_) | Discount(_) | Invalid { .. } | InvalidSegment { .. } | Organiser(OrganiserRefusal::InvalidProfile(_)) | Price(_) => "invalid",
         "The value of `field` is missing, malformed or out of bounds";
 }

@@ -32,6 +32,8 @@ pub struct DryRun {
     pub order_ids: Vec<OrderId>,
     /// The number of sold tickets that somebody holds.
     pub tickets: usize,
+    /// The number of tickets that count as sold, also while they are being refunded. A cancellation can expect it.
+    pub sold_tickets: u32,
     /// The number of payers and holders. Each gets one email.
     pub people: usize,
     /// The number of tickets in unpaid orders. A cancellation ends these, and after a move their buyers see the change.

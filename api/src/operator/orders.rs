@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_events::wire::convert;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::email;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, MoneyAction};
 use holdfast_ledger::entities::Order;
 use holdfast_ledger::id::{Id, OrderId, UserId};
 use holdfast_ledger::query::{self, Cursor, Page};
@@ -289,7 +289,8 @@ pub async fn refund(
     OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
     let order = path_id(&id, "orderId")?;
-    let command = Command::RefundLines { order, part: body.parse_known::<RefundBody>()?.part()? };
+    let (part, expected) = RefundBody::read(&body)?;
+    let command = MoneyAction::RefundLines { order, part }.expecting(expected);
     act(&app, operator, &headers, order, command, StatusCode::ACCEPTED).await
 }
 
@@ -328,8 +329,9 @@ pub async fn refuse_refund(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let order = path_id(&id, "orderId")?;
-    let reason = body.parse_known::<ReasonBody>()?.required()?;
-    act(&app, operator, &headers, order, Command::RefuseRefund { order, reason }, StatusCode::OK).await
+    let (reason, expected) = ReasonBody::read(&body)?;
+    let command = MoneyAction::RefuseRefund { order, reason }.expecting(expected);
+    act(&app, operator, &headers, order, command, StatusCode::OK).await
 }
 
 /// Proposes a change of an order, and responds with the changed order.

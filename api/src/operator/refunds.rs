@@ -2,17 +2,19 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::{Claims, Command};
+use holdfast_ledger::command::{Claims, Command, MoneyAction};
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
+use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, ReadQuery, idempotency};
 use crate::model::orders::OrderView;
 use crate::model::refunds::{HeldRefunds, OwedRefund, RefundView, SuspendedShow};
+use crate::routes::expected::ActionBody;
 use crate::routes::refund_requests::ReasonBody;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -37,7 +39,7 @@ pub async fn refunds_owed(State(app): State<App>, _: OperatorReader, listing: Pa
 /// such as by a bank transfer. It moves no money.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refunds/{refundId}/paid", tag = "operators",
-    security(("session" = ["operator-admin"])), params(IdempotencyParam),
+    security(("session" = ["operator-admin"])), params(IdempotencyParam), request_body = Option<ActionBody>,
     responses(
         (status = 200, description = "The order, with the refund done", body = OrderView),
         (status = 409, description = "The refund has not failed, or a dispute is open", body = Problem),
@@ -48,9 +50,10 @@ pub async fn record_manual_refund(
     operator: Operator,
     PathTexts(id, refund): PathTexts,
     headers: HeaderMap,
+    OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
     let (order, refund) = (path_id(&id, "orderId")?, path_id(&refund, "refundId")?);
-    let command = Command::RecordManualRefund { order, refund };
+    let command = MoneyAction::RecordManualRefund { order, refund }.expecting(ActionBody::read(&body)?);
     super::orders::act(&app, operator, &headers, order, command, StatusCode::OK).await
 }
 
@@ -72,8 +75,9 @@ pub async fn withdraw_refund(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (order, refund) = (path_id(&id, "orderId")?, path_id(&refund, "refundId")?);
-    let reason = body.parse_known::<ReasonBody>()?.required()?;
-    let command = Command::WithdrawClaim { order, claims: Claims::One(refund), reason, tagged: Default::default() };
+    let (reason, expected) = ReasonBody::read(&body)?;
+    let command = MoneyAction::WithdrawClaim { order, claims: Claims::One(refund), reason, tagged: Default::default() }
+        .expecting(expected);
     super::orders::act(&app, operator, &headers, order, command, StatusCode::OK).await
 }
 

@@ -10,6 +10,7 @@ mod charge_back;
 pub mod cluster;
 pub mod door;
 pub mod events;
+pub mod expected;
 pub mod health;
 pub mod history;
 mod line_category;

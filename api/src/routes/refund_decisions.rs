@@ -6,7 +6,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::MoneyAction;
 use holdfast_ledger::entities::{IssueMethod, Order, Permission, RefundRequest, Ticket, TicketAnswer};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
@@ -17,6 +17,7 @@ use http::HeaderMap;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
+use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::session::secrets::Buyer;
@@ -24,6 +25,7 @@ use crate::extract::{PageQuery, PathText, acting, idempotency};
 use crate::model::line_category::LineCategory;
 use crate::model::refunds::{RequestView, RequestedView};
 use crate::model::seat::SeatView;
+use crate::routes::expected::ActionBody;
 use crate::routes::refund_requests::ReasonBody;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -35,10 +37,11 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(list), Need::SellOrRead, Load::Exempt)
         .route(routes!(grant), Need::Sell, Load::Exempt)
         .takes_if_match()
-        .errors(&["not_refundable order_not_found refund_failed refund_not_asked ticket_transferred"])
+        .errors(&["not_as_expected not_refundable order_not_found refund_failed refund_not_asked"])
+        .errors(&["ticket_resold ticket_transferred"])
         .route(routes!(refuse), Need::Sell, Load::Exempt)
         .takes_if_match()
-        .errors(&["operator_decides order_not_found refund_not_asked"])
+        .errors(&["not_as_expected operator_decides order_not_found refund_not_asked"])
 }
 
 struct Requested {
@@ -135,7 +138,7 @@ async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result
 /// who sells none of them decides for all.
 #[utoipa::path(
     post, path = "/api/refund-requests/{id}/grant", tag = "orders", security(("session" = [])),
-    params(IdempotencyParam),
+    params(IdempotencyParam), request_body = Option<ActionBody>,
     responses(
         (status = 204, description = "The refund is owed"),
         (status = 409, description = "No request awaits the caller's decision", body = Problem),
@@ -146,8 +149,10 @@ async fn grant(
     caller: Caller,
     PathText(id): PathText,
     headers: HeaderMap,
+    OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
-    let command = Command::AnswerRefundRequest { order: path_id(&id, "orderId")?, grant: true, reason: String::new() };
+    let (order, expected) = (path_id(&id, "orderId")?, ActionBody::read(&body)?);
+    let command = MoneyAction::AnswerRefundRequest { order, grant: true, reason: String::new() }.expecting(expected);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(no_content(done.index), done.replayed))
 }
@@ -169,8 +174,8 @@ async fn refuse(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (order, reason) = (path_id(&id, "orderId")?, body.parse_known::<ReasonBody>()?.required()?);
-    let command = Command::AnswerRefundRequest { order, grant: false, reason };
+    let (order, (reason, expected)) = (path_id(&id, "orderId")?, ReasonBody::read(&body)?);
+    let command = MoneyAction::AnswerRefundRequest { order, grant: false, reason }.expecting(expected);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(no_content(done.index), done.replayed))
 }

@@ -1,15 +1,17 @@
 //! The body of a refund, by an operator or by an organiser.
 
-use holdfast_ledger::command::RefundPart;
+use holdfast_ledger::command::{Expected, RefundPart};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
+use crate::extract::body::JsonBody;
+use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::refund_requests::ticket_ids;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Members, Raw};
 use crate::wire::shapes::{Amount, EntityId};
 
-/// The part of an order to refund. Without either member, all that is left is refunded.
+/// The part of an order to refund. Without `ticketIds` and `amount`, all that is left is refunded.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = RefundPart)]
 #[serde(rename_all = "camelCase")]
@@ -22,13 +24,20 @@ pub struct RefundBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Amount>)]
     amount: Raw<'a>,
+    #[schema(value_type = Option<ExpectedBody>)]
+    expected: Raw<'a>,
 }
 
 impl Members for RefundBody<'_> {}
 
 impl RefundBody<'_> {
+    pub fn read(body: &JsonBody) -> Result<(RefundPart, Expected), ApiError> {
+        let sent = body.parse_known::<RefundBody>()?;
+        Ok((sent.part()?, read_expected(sent.expected)?))
+    }
+
     /// A member that is `null` or empty is rejected, because leaving it out refunds everything.
-    pub fn part(&self) -> Result<RefundPart, ApiError> {
+    fn part(&self) -> Result<RefundPart, ApiError> {
         let invalid = |message| ApiError::bad_field("amount", "invalid", message);
         match (ticket_ids(self.ticket_ids)?, self.amount) {
             (None, None) => Ok(RefundPart::All),

@@ -6,7 +6,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, Expected};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::{ORDER_TICKETS_MAX, REASON_CHARS_MAX};
 use holdfast_ledger::query;
@@ -20,6 +20,7 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::model::orders::OrderView;
+use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::orders::respond;
 use crate::wire::cards;
 use crate::wire::error::ApiError;
@@ -36,7 +37,7 @@ pub fn routes() -> ApiRoutes {
         .original()
 }
 
-/// The reason for a request, or for its refusal.
+/// The reason for which a buyer gets no money.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = Reason)]
 pub struct ReasonBody<'a> {
@@ -44,34 +45,36 @@ pub struct ReasonBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     reason: Raw<'a>,
+    #[schema(value_type = Option<ExpectedBody>)]
+    expected: Raw<'a>,
 }
 
 impl Members for ReasonBody<'_> {}
 
 impl ReasonBody<'_> {
-    /// Returns the reason; empty if there is none.
-    pub fn read(&self) -> Result<String, ApiError> {
-        let mut errors = FieldErrors::default();
-        let reason = errors.optional(self.reason, fields::text, "reason", "Must be a string");
-        let reason = reason.map(|reason| tidy(&reason)).unwrap_or_default();
-        if reason.chars().count() > REASON_CHARS_MAX {
-            errors.add("reason", "too_long", format!("Use at most {REASON_CHARS_MAX} characters"));
-        }
-        // The reason is stored as it is.
-        if cards::has_number(&reason) {
-            errors.add("reason", "raw_card_number", "Leave the card number out: we know which card was charged");
-        }
-        errors.settle(Some(reason))
-    }
-
-    /// Returns the reason, which must be given.
-    pub fn required(&self) -> Result<String, ApiError> {
-        let reason = self.read()?;
+    pub fn read(body: &JsonBody) -> Result<(String, Expected), ApiError> {
+        let sent = body.parse_known::<ReasonBody>()?;
+        let reason = read_reason(sent.reason)?;
         if reason.is_empty() {
             return Err(ApiError::bad_field("reason", "invalid", "Give the buyer a reason"));
         }
-        Ok(reason)
+        Ok((reason, read_expected(sent.expected)?))
     }
+}
+
+/// Returns the reason; empty if there is none.
+fn read_reason(raw: Raw<'_>) -> Result<String, ApiError> {
+    let mut errors = FieldErrors::default();
+    let reason = errors.optional(raw, fields::text, "reason", "Must be a string");
+    let reason = reason.map(|reason| tidy(&reason)).unwrap_or_default();
+    if reason.chars().count() > REASON_CHARS_MAX {
+        errors.add("reason", "too_long", format!("Use at most {REASON_CHARS_MAX} characters"));
+    }
+    // The reason is stored as it is.
+    if cards::has_number(&reason) {
+        errors.add("reason", "raw_card_number", "Leave the card number out: we know which card was charged");
+    }
+    errors.settle(Some(reason))
 }
 
 /// A refund request.
@@ -125,7 +128,7 @@ async fn ask(
 ) -> Result<Response, ApiError> {
     let order = path_id(&id, "orderId")?;
     let body = body.parse_known::<RequestBody>()?;
-    let reason = ReasonBody { reason: body.reason }.read()?;
+    let reason = read_reason(body.reason)?;
     let command = Command::AskTicketRefund { order, tickets: ticket_ids(body.ticket_ids)?, reason };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     // The refund request is read from this node's state, so this node must have applied it.

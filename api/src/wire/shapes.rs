@@ -65,6 +65,10 @@ pub struct Problem {
     price_max: Option<Amount>,
     /// The amount that is left to refund.
     refundable: Option<Amount>,
+    /// The money that an action concerns now.
+    amount: Option<Amount>,
+    /// The number of tickets that it concerns now.
+    ticket_count: Option<u32>,
     currency: Option<CurrencyCode>,
     show_id: Option<EntityId>,
     category_id: Option<EntityId>,

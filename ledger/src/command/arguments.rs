@@ -1,10 +1,11 @@
-//! The tickets that commands create and order, with the prices that their callers know.
+//! The tickets that commands create and order, with the prices that their callers know, and their answers.
 
 use serde::{Deserialize, Serialize};
 
 use crate::entities::TicketDetails;
 use crate::id::TicketId;
 use crate::money::{Currency, Decimal};
+use crate::secret::Secret;
 
 /// The state of a ticket that the buyer saw before they ordered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,4 +36,15 @@ pub struct NewTicket {
     /// The seller's own id of the ticket. A second creation with the same id returns the first ticket.
     pub external_id: Option<String>,
     pub details: TicketDetails,
+}
+
+/// An answer to one of a show's questions.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewAnswer {
+    /// The question's id.
+    pub question: String,
+    /// `None` for a question of the order, or if the question concerns only one ticket.
+    pub ticket: Option<TicketId>,
+    /// [`TICKED`](crate::entities::TICKED) for a tick. An empty value removes the answer. It may be about health.
+    pub value: Secret,
 }

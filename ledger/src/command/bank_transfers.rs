@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::payments::NewAnswer;
+use super::arguments::NewAnswer;
 use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;
 
@@ -24,5 +24,13 @@ tagged_fields! {
     pub struct OrganiserFields {
         /// Whether they may take bank transfers.
         1 => bank_transfers: bool, since Feature::BankTransfers.since();
+    }
+}
+
+tagged_fields! {
+    /// The tagged fields of `RecordBankMoney`.
+    pub struct BankMoneyFields {
+        /// Staff confirm an amount that is far above the order's total.
+        1 => large: (), since Feature::CheckedBankMoney.since();
     }
 }

@@ -13,7 +13,7 @@ use crate::version::Feature;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Issue {
     pub show: ShowId,
-    /// One for each ticket. Either all of them name a seat, or none does.
+    /// One for each ticket. In each category, either all of them name a seat, or none does.
     pub items: Vec<IssueItem>,
     pub method: IssueMethod,
     /// The buyer's name, which may be empty.
@@ -67,6 +67,8 @@ tagged_fields! {
         5 => standard_prices: (), since Feature::StandardPrices.since();
         /// The buyer's language. A buyer's own order keeps the one that it has.
         6 => language: Language, since Feature::HoldChanges.since();
+        /// The money of a bank transfer has come again, after staff had returned it. Only a confirmation reads it.
+        7 => paid_again: (), since Feature::CheckedBankMoney.since();
     }
 }
 

@@ -12,6 +12,7 @@ mod category_edit;
 mod discounts;
 mod door;
 mod edits;
+mod expected;
 mod payments;
 mod payouts;
 mod prices;
@@ -39,16 +40,19 @@ use crate::version::{FIRST, Feature, Version};
 
 pub use crate::entities::Service;
 pub use actor::Actor;
-pub use arguments::{NewTicket, Seen, Wanted};
-pub use bank_transfers::{BankRequest, OrganiserFields};
+pub use arguments::{NewAnswer, NewTicket, Seen, Wanted};
+pub use bank_transfers::{BankMoneyFields, BankRequest, OrganiserFields};
 pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
 pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode};
 pub use category_edit::{CategoryEdit, PriceEdit};
 pub use discounts::{CodeChange, DiscountChange, DiscountFields};
 pub use door::{OfflineScan, Scanner};
 pub use edits::{BrandingEdit, Dates, Edit, EditFields, ProfileEdit, RoomEdit, WebhookEdit};
-pub use payments::{NewAnswer, PaymentFields};
-pub use payouts::{AccountReport, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, ReportedTransfer};
+pub use expected::{Expected, MoneyAction};
+pub use payments::PaymentFields;
+pub use payouts::{
+    AccountReport, ApprovalFields, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, ReportedTransfer,
+};
 pub use prices::{CategoryFields, PriceTerms, PricedCategory};
 pub use productions::{ChangeFields, DateDetails, MoveTerms, ShowChange};
 pub(crate) use properties::AuditedEntity;
@@ -1166,7 +1170,7 @@ pub enum Command {
     /// Lets the refunds go on that wait for a seller's balances. Replies `Done` or `Unchanged`. Actor: operator-admin.
     ApproveRefunds {
         seller: UserId,
-        tagged: NoFields,
+        tagged: ApprovalFields,
     },
     /// Gives the next tickets of an open show a later start. Replies `Done`, or `Unchanged` if none is left. Actor:
     /// operator-admin.
@@ -1322,7 +1326,7 @@ pub enum Command {
         show: ShowId,
         order: OrderId,
         amount: Decimal,
-        tagged: NoFields,
+        tagged: BankMoneyFields,
     },
     /// Ends a gate's link, and creates a gate like it. Replies `Gate`. Actor: those who may create it.
     ReplaceGate {
@@ -1357,6 +1361,11 @@ pub enum Command {
         order: OrderId,
         user: UserId,
         tagged: NoFields,
+    },
+    /// Does an action on money or tickets, if these are what its caller saw. Replies and actors are those of the action.
+    Expecting {
+        action: Box<MoneyAction>,
+        expected: Expected,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

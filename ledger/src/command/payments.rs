@@ -1,23 +1,11 @@
 //! The arguments of commands about payments.
 
-use serde::{Deserialize, Serialize};
-
 use super::Command;
-use crate::id::{OrderId, TicketId};
+use super::arguments::NewAnswer;
+use crate::id::OrderId;
 use crate::secret::Secret;
 use crate::storage::tagged::{TaggedFields, tagged_fields};
 use crate::version::Feature;
-
-/// An answer to one of a show's questions.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NewAnswer {
-    /// The question's id.
-    pub question: String,
-    /// `None` for a question of the order, or if the question concerns only one ticket.
-    pub ticket: Option<TicketId>,
-    /// [`TICKED`](crate::entities::TICKED) for a tick. An empty value removes the answer. It may be about health.
-    pub value: Secret,
-}
 
 tagged_fields! {
     /// The tagged fields of an attempt to pay.

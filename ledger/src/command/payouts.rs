@@ -78,3 +78,11 @@ pub struct AccountReport {
     /// The link if the task wants one, or the provider's reason.
     pub link: Option<Result<Secret, String>>,
 }
+
+tagged_fields! {
+    /// The tagged fields of `ApproveRefunds`.
+    pub struct ApprovalFields {
+        /// Only the refunds in this currency are approved.
+        1 => currency: Currency, since Feature::Expectations.since();
+    }
+}

@@ -355,9 +355,8 @@ impl Command {
                 since(Feature::OpenPostponements).audited_as(Action::MoveShow, Subject::Show(*show))
             }
             PinApiKey { .. } => since(Feature::ApiVersions),
-            ApproveRefunds { seller, .. } => {
-                since(Feature::GuardedBalances).audited_as(Action::ApproveRefunds, Subject::User(*seller))
-            }
+            ApproveRefunds { seller, tagged } => since_tagged(Feature::GuardedBalances, tagged)
+                .audited_as(Action::ApproveRefunds, Subject::User(*seller)),
             ImportOrders { tagged, .. } => since_tagged(Feature::ImportedOrders, tagged).begins(),
             KeepSeat { ticket, .. } => since(Feature::SoldSeats).changes(Target::Ticket(*ticket)),
             PutOrganiserLogo { .. } => since(Feature::OrganiserLogos).begins().audited_by_reply(Action::PutProfile),
@@ -392,11 +391,18 @@ impl Command {
             }
             SetBankAccount { .. } => since(Feature::BankTransfers).audited_by_reply(Action::SetBankAccount),
             RequestBankTransfer { order, .. } => since(Feature::BankTransfers).changes(Target::Order(*order)),
-            RecordBankMoney { order, .. } => {
-                since(Feature::BankTransfers).changes(Target::Order(*order)).audited(Action::RecordBankMoney)
-            }
+            RecordBankMoney { order, tagged, .. } => since_tagged(Feature::BankTransfers, tagged)
+                .changes(Target::Order(*order))
+                .audited(Action::RecordBankMoney),
             RequireApprovedSellers { .. } => {
                 since(Feature::LiveSellers).audited_as(Action::SetShowPolicy, Subject::Cluster)
+            }
+            Expecting { action, expected } => {
+                let of_action = action.command().properties();
+                Properties {
+                    needs: since_tagged(Feature::Expectations, expected).needs.max(of_action.needs),
+                    ..of_action
+                }
             }
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),

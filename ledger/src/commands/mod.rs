@@ -374,8 +374,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::RequestBankTransfer { order, request, .. } => {
             bank_transfers::request::run(entry, caller, *order, request)
         }
-        Command::RecordBankMoney { show, order, amount, .. } => {
-            bank_transfers::record_money::run(entry, caller, (*show, *order), *amount)
+        Command::RecordBankMoney { show, order, amount, tagged } => {
+            bank_transfers::record_money::run(entry, caller, (*show, *order), *amount, tagged)
         }
         Command::PutRoom { show, mode, secrets } => rooms::put_room::run(entry, caller, *show, *mode, *secrets),
         Command::CloseRoom { show } => rooms::put_room::close(entry, caller, *show),
@@ -457,7 +457,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             box_office::exchange_tickets::run(entry, caller, (*show, *order), exchange)
         }
         Command::SetPayoutPolicy { change, tagged } => payouts::set_policy::run(entry, caller, change, tagged),
-        Command::ApproveRefunds { seller, .. } => payouts::approve_refunds::run(entry, caller, *seller),
+        Command::ApproveRefunds { seller, tagged } => payouts::approve_refunds::run(entry, caller, *seller, tagged),
         Command::RecordPayout { seller, currency, amount_minor, reference, .. } => {
             payouts::pay_out::by_hand(entry, caller, (*seller, *currency), *amount_minor, reference)
         }
@@ -492,7 +492,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::AcceptTransferAt { transfer, email, .. } => {
             transfers::accept_transfer::run(entry, caller, *transfer, Some(email))
         }
-        Command::Edit { .. } => unreachable!("an edit is merged before it runs"),
+        Command::Edit { .. } | Command::Expecting { .. } => unreachable!("another command has taken its place"),
         Command::PostponeOpenShow { show, starts_ms, .. } => {
             shows::postpone_open_show::run(entry, caller, *show, *starts_ms)
         }

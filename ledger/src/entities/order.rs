@@ -164,6 +164,8 @@ tagged_fields! {
         /// taken for the one that has paid. Oldest first, at most [`ORDER_PAYMENTS_MAX`].
         15 => lost_payments: Vec<PaymentId>, since Feature::LostPayments.since();
         16 => bank_transfer: super::bank_transfer::BankTransfer, since Feature::BankTransfers.since();
+        /// It was never paid, and its till counts neither it nor its tickets.
+        17 => left_till: (), since Feature::UnpaidTills.since();
     }
 }
 

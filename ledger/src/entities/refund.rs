@@ -170,6 +170,10 @@ impl OrderRefund {
         self.lines.iter().any(|line| line.show == Some(show))
     }
 
+    pub fn is_owed_by_box_office(&self) -> bool {
+        (self.status, self.channel) == (RefundStatus::Owed, RefundChannel::BoxOffice)
+    }
+
     /// Returns whether the refund waits for its seller's balance. The order's other refunds pass it.
     pub fn is_uncovered(&self) -> bool {
         self.tagged.hold == Some(RefundHold::Cover)

@@ -10,6 +10,7 @@ pub(crate) mod changes;
 pub(crate) mod cluster;
 pub(crate) mod door;
 pub(crate) mod emit;
+pub(crate) mod expected;
 pub(crate) mod history;
 pub(crate) mod idempotency;
 mod key_scope;
@@ -27,7 +28,7 @@ pub(crate) mod transfers;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::command::{Actor, Service};
+use crate::command::{Actor, Expected, Service};
 use crate::entities::{ApiKey, KeyHolder, Language, Principal, Roles, Session, SignedIn, User, Workplace};
 use crate::id::{Id, OrderId, SessionId, UserId};
 use crate::outcome::{Outcome, Refusal, Reply, Settled};
@@ -173,6 +174,8 @@ pub(crate) struct Entry<'a, S> {
     pub acts_as_staff: bool,
     /// Whether the current command's caller is a user without an operator's rights.
     pub is_by_user: bool,
+    /// The tickets and the money that the current command's caller saw, if they have named them.
+    pub expected: Option<Expected>,
     /// The current command's user and language, if its request names one that the shop has.
     pub reader: Option<(Option<UserId>, Language)>,
     /// Whether the events of orders and refunds ask for no email. Only an import sets it.
@@ -195,6 +198,7 @@ impl<'a, S: Write> Entry<'a, S> {
             cached: ShowRows::new(),
             acts_as_staff: false,
             is_by_user: false,
+            expected: None,
             reader: None,
             is_silent: false,
             touched: BTreeSet::new(),

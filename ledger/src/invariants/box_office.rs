@@ -74,9 +74,10 @@ impl<S: Read> Scan<'_, S> {
         });
 
         let unpaid_minor: u64 = refunds.iter().filter_map(|(_, it)| it.tagged.unpaid.map(|()| it.amount_minor())).sum();
-        let (tickets, taken_minor) = (order.lines.len() as u64, order.total_minor() - unpaid_minor);
+        let orders = u64::from(order.tagged.left_till.is_none());
+        let (tickets, taken_minor) = (orders * order.lines.len() as u64, order.total_minor() - unpaid_minor);
         let till =
-            Till { orders: 1, tickets, taken_minor, repaid_minor: account.returned_minor.saturating_sub(unpaid_minor) };
+            Till { orders, tickets, taken_minor, repaid_minor: account.returned_minor.saturating_sub(unpaid_minor) };
         if let Some(show) = order.till_show() {
             self.tills.of_orders.entry((show, issued.method)).or_default().add(&till);
         }

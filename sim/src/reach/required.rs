@@ -50,6 +50,7 @@ pub const EXCEPTIONS: &[(&str, &str)] = &[
         "It needs a restore between two steps of one payment or sale, which few seeds hit",
         "RecordChargeInTransit ResumeSale SettleLostCharge /lost-charges/in-transit",
     ),
+    ("It only compares two values before a command that seeds reach", "Expecting"),
     ("It needs an emailed link, which no client opens", "ClaimGuest CollectGuestOrders"),
     (
         "Seeds have no webhooks, alerts, test emails, limits on emails or keys of Stripe",

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::{Claims, Command};
+use holdfast_ledger::command::{Claims, Command, MoneyAction};
 use holdfast_ledger::id::{OrderId, ShowId};
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -15,6 +15,7 @@ use crate::extract::no_body::OptionalBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathTexts, address_quota, idempotency};
 use crate::model::orders::OrderView;
+use crate::routes::expected::ActionBody;
 use crate::routes::refund_part::RefundBody;
 use crate::routes::refund_requests::{ReasonBody, ticket_ids};
 use crate::routes::users::new_email;
@@ -45,7 +46,8 @@ pub async fn refund_show_order(
     OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
     let (show, order) = ids(&path)?;
-    let command = Command::RefundShowOrder { show, order, part: body.parse_known::<RefundBody>()?.part()? };
+    let (part, expected) = RefundBody::read(&body)?;
+    let command = MoneyAction::RefundShowOrder { show, order, part }.expecting(expected);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     respond_to_command(&app, StatusCode::ACCEPTED, (Reader::new(show, &caller), order), &done).await
 }
@@ -54,7 +56,7 @@ pub async fn refund_show_order(
 /// bank transfer is owed. It moves no money. For the organiser and managers.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/repaid", tag = "box office", security(("session" = [])),
-    params(IdempotencyParam),
+    params(IdempotencyParam), request_body = Option<ActionBody>,
     responses(
         (status = 200, description = "The order is owed nothing", body = OrderView),
     )
@@ -64,9 +66,10 @@ pub async fn record_repaid(
     caller: Caller,
     path: PathTexts,
     headers: HeaderMap,
+    OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
     let (show, order) = ids(&path)?;
-    let command = Command::RecordRepaid { show, order };
+    let command = MoneyAction::RecordRepaid { show, order }.expecting(ActionBody::read(&body)?);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }
@@ -76,7 +79,7 @@ pub async fn record_repaid(
 /// tickets go on sale at once, and seats have `offSale` until they are sent to `…/relist`. For the organiser and managers.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/unpaid", tag = "box office", security(("session" = [])),
-    params(IdempotencyParam),
+    params(IdempotencyParam), request_body = Option<ActionBody>,
     responses(
         (status = 200, description = "The order has ended", body = OrderView),
         (status = 409, description = "The order is not on invoice", body = Problem),
@@ -87,9 +90,11 @@ pub async fn record_unpaid(
     caller: Caller,
     path: PathTexts,
     headers: HeaderMap,
+    OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
     let (show, order) = ids(&path)?;
-    let command = Command::RecordUnpaid { show, order, tagged: Default::default() };
+    let command =
+        MoneyAction::RecordUnpaid { show, order, tagged: Default::default() }.expecting(ActionBody::read(&body)?);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }
@@ -109,9 +114,10 @@ pub async fn withdraw_repayments(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (show, order) = ids(&path)?;
-    let reason = body.parse_known::<ReasonBody>()?.required()?;
+    let (reason, expected) = ReasonBody::read(&body)?;
     let command =
-        Command::WithdrawClaim { order, claims: Claims::OfBoxOffice(show), reason, tagged: Default::default() };
+        MoneyAction::WithdrawClaim { order, claims: Claims::OfBoxOffice(show), reason, tagged: Default::default() }
+            .expecting(expected);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }

@@ -6,7 +6,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::bank_reference::orders_in;
 use holdfast_events::order_number::order_number;
-use holdfast_ledger::command::{BankRequest, Command, Service};
+use holdfast_ledger::command::{BankMoneyFields, BankRequest, Command, MoneyAction, Service};
 use holdfast_ledger::entities::{Order, Permission};
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::limits::ANSWERS_MAX;
@@ -36,6 +36,7 @@ use crate::model::orders::OrderView;
 use crate::routes::answers::{AnswerBody, read_answers};
 use crate::routes::door::entry_window::zone_of;
 use crate::routes::door::named_order;
+use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::orders;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
@@ -251,6 +252,12 @@ pub struct MoneyBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Amount)]
     amount: Raw<'a>,
+    /// `true` confirms an amount above three times the order's total.
+    #[serde(rename = "largeAmount")]
+    #[schema(value_type = Option<bool>)]
+    large_amount: Raw<'a>,
+    #[schema(value_type = Option<ExpectedBody>)]
+    expected: Raw<'a>,
 }
 
 impl Members for MoneyBody<'_> {}
@@ -274,10 +281,11 @@ pub async fn record_bank_money(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (show, order) = ids(&path)?;
-    let mut errors = FieldErrors::default();
-    let amount = fields::decimal(body.parse_known::<MoneyBody>()?.amount);
-    let amount = errors.require(amount, "amount", "Must be an amount such as 10.50");
-    let command = Command::RecordBankMoney { show, order, amount: errors.settle(amount)?, tagged: Default::default() };
+    let (sent, mut errors) = (body.parse_known::<MoneyBody>()?, FieldErrors::default());
+    let amount = errors.require(fields::decimal(sent.amount), "amount", "Must be an amount such as 10.50");
+    let tagged = BankMoneyFields { large: errors.flag(sent.large_amount, "largeAmount").then_some(()) };
+    let action = MoneyAction::RecordBankMoney { show, order, amount: errors.settle(amount)?, tagged };
+    let command = action.expecting(read_expected(sent.expected)?);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }

@@ -51,7 +51,8 @@ pub struct IssueBody<'a> {
     /// while a lower one is current.
     #[schema(value_type = Option<Amount>)]
     price: Raw<'a>,
-    /// In place of the five members above. Either all parts have `ticketIds`, or none has.
+    /// In place of the five members above. Beside parts with `ticketIds`, the others need the `categoryId` of another
+    /// category, and cluster version 12.
     #[schema(value_type = Option<Vec<PartBody>>)]
     parts: Raw<'a>,
     /// The code of a discount. `price` is compared before it.
@@ -74,6 +75,9 @@ pub struct IssueBody<'a> {
     /// `total`, and the method `external`.
     #[schema(value_type = Option<EntityId>)]
     order_id: Raw<'a>,
+    /// With `orderId`. `true`: the money of a bank transfer has come again, after staff had returned it.
+    #[schema(value_type = Option<bool>)]
+    paid_again: Raw<'a>,
     /// Your own id of the order. Events have it, so it must not be personal data.
     #[schema(value_type = Option<String>, max_length = 100)]
     external_id: Raw<'a>,
@@ -149,7 +153,8 @@ impl IssueBody<'_> {
             errors.add("replace", "invalid", "Only a hold with an externalId replaces others");
         }
         let external_id = self.external_id(&mut errors);
-        let tagged = IssueFields { external_id, code, total, replaces, ..IssueFields::default() };
+        let paid_again = errors.flag(self.paid_again, "paidAgain").then_some(());
+        let tagged = IssueFields { external_id, code, total, replaces, paid_again, ..IssueFields::default() };
         if self.order_id.is_some() {
             let order = self.order_to_confirm(&mut errors);
             let (order, method) = errors.settle(order.zip(method))?;

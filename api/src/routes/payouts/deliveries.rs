@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, MoneyAction};
 use holdfast_ledger::entities::{Delivery, Order, Permission, Ticket};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::query;
@@ -163,9 +163,8 @@ pub async fn refund_sale(
     headers: HeaderMap,
     OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
-    let (order, part) = (path_id(&id, "id")?, body.parse_known::<RefundBody>()?.part()?);
-    let done =
-        idempotency::once(&app, &caller, &headers, Command::RefundSale { order, part, tagged: Default::default() })
-            .await??;
+    let (order, (part, expected)) = (path_id(&id, "id")?, RefundBody::read(&body)?);
+    let command = MoneyAction::RefundSale { order, part, tagged: Default::default() }.expecting(expected);
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(json(StatusCode::ACCEPTED, &SaleRefundView { order_id: order }, done.index), done.replayed))
 }

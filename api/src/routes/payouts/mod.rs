@@ -31,11 +31,11 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(operator::balance_totals), Need::SignIn, Load::Exempt)
         .route(routes!(statements::all_statements), Need::SignIn, Load::Exempt)
         .route(routes!(operator::approve_refunds), Need::SignIn, Load::Exempt)
-        .errors(&["user_not_found"])
+        .errors(&["not_as_expected user_not_found"])
         .route(routes!(operator::unknown_transfers), Need::SignIn, Load::Exempt)
         .route(routes!(operator::pay_out), Need::SignIn, Load::Exempt)
         .errors(&["balances_updating payout_account_not_ready payout_exceeds_due payout_exists payout_in_progress"])
-        .errors(&["payouts_off payouts_paused user_not_found"])
+        .errors(&["not_as_expected payouts_off payouts_paused user_not_found"])
         .route(routes!(operator::adjust_balance), Need::SignIn, Load::Exempt)
         .errors(&["payouts_off user_not_found"])
 }

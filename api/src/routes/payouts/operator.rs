@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{ApprovalFields, Command, MoneyAction};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::{PAGE_ROWS_MAX, PAYOUT_MINOR_MAX, REASON_CHARS_MAX};
 use holdfast_ledger::money::{Currency, Decimal};
@@ -16,10 +16,12 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
+use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery, idempotency};
 use crate::model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutView, SignedAmount};
+use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields;
@@ -107,11 +109,24 @@ pub async fn balance_totals(
     app.read(freshness, read).await.map(|seen| json(StatusCode::OK, &seen.value, seen.index))
 }
 
+#[derive(Deserialize, ToSchema)]
+#[schema(as = RefundApproval)]
+struct ApprovalBody<'a> {
+    /// Approves only the refunds in this currency. Requires cluster version 12.
+    #[serde(borrow)]
+    #[schema(value_type = Option<CurrencyCode>)]
+    currency: Raw<'a>,
+    #[schema(value_type = Option<ExpectedBody>)]
+    expected: Raw<'a>,
+}
+
+impl Members for ApprovalBody<'_> {}
+
 /// `POST /api/operator/balances/:sellerId/approve-refunds`: has all refunds paid that now wait for this seller's
 /// balances. The seller owes that money from then on.
 #[utoipa::path(
     post, path = "/api/operator/balances/{sellerId}/approve-refunds", tag = "operators",
-    security(("session" = ["operator-admin"])), params(IdempotencyParam),
+    security(("session" = ["operator-admin"])), params(IdempotencyParam), request_body = Option<ApprovalBody>,
     responses(
         (status = 200, description = "The seller's balances. Many refunds take a moment", body = Vec<BalanceView>),
         (status = 404, description = "There is no such seller", body = Problem),
@@ -122,9 +137,14 @@ pub async fn approve_refunds(
     Operator(caller): Operator,
     headers: HeaderMap,
     PathText(seller): PathText,
+    OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
     let seller = fields::path_id(&seller, "sellerId")?;
-    let command = Command::ApproveRefunds { seller, tagged: Default::default() };
+    let (sent, mut errors) = (body.parse_known::<ApprovalBody>()?, FieldErrors::default());
+    let currency =
+        errors.optional(sent.currency, fields::id, "currency", "Currency must be an ISO 4217 code such as USD");
+    let tagged = errors.settle(Some(ApprovalFields { currency }))?;
+    let command = MoneyAction::ApproveRefunds { seller, tagged }.expecting(read_expected(sent.expected)?);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(balances_at(&app, seller, done.index, StatusCode::OK).await?, done.replayed))
 }
@@ -190,6 +210,8 @@ struct PayoutBody<'a> {
     /// `provider` transfers all that is due.
     #[schema(value_type = Option<choices::PayoutByProvider>)]
     channel: Raw<'a>,
+    #[schema(value_type = Option<ExpectedBody>)]
+    expected: Raw<'a>,
 }
 
 impl Members for PayoutBody<'_> {}
@@ -214,7 +236,7 @@ pub async fn pay_out(
 ) -> Result<Response, ApiError> {
     let body: PayoutBody = body.parse_known()?;
     let ((seller, currency), tagged) = (named_balance(body.seller_id, body.currency)?, Default::default());
-    let (status, reference, command) = if body.channel.is_none() {
+    let (status, reference, action) = if body.channel.is_none() {
         let (mut errors, amount) = (FieldErrors::default(), signed_minor(body.amount, currency));
         let amount = errors.require(
             amount.and_then(|minor| minor.try_into().ok()),
@@ -226,10 +248,10 @@ pub async fn pay_out(
         (
             StatusCode::CREATED,
             Some(reference.clone()),
-            Command::RecordPayout { seller, currency, amount_minor, reference, tagged },
+            MoneyAction::RecordPayout { seller, currency, amount_minor, reference, tagged },
         )
     } else if fields::text(body.channel).as_deref() == Some("provider") && body.amount.or(body.reference).is_none() {
-        (StatusCode::ACCEPTED, None, Command::RequestPayout { seller, currency, tagged })
+        (StatusCode::ACCEPTED, None, MoneyAction::RequestPayout { seller, currency, tagged })
     } else {
         return Err(ApiError::bad_field(
             "channel",
@@ -237,7 +259,7 @@ pub async fn pay_out(
             "Give either the channel provider, or an amount and a reference",
         ));
     };
-    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let done = idempotency::once(&app, &caller, &headers, action.expecting(read_expected(body.expected)?)).await??;
     let Reply::Payout { payout: id, amount_minor } = done.reply else { unreachable!("a payout replies with its id") };
     let view = PayoutView { id, seller_id: seller, currency, amount: Price::new(amount_minor, currency), reference };
     Ok(marked(json(status, &view, done.index), done.replayed))

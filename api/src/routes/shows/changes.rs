@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::{Command, MoveTerms, ShowChange};
+use holdfast_ledger::command::{Command, MoneyAction, MoveTerms, ShowChange};
 use holdfast_ledger::entities::{JobKind, Show, ShowStatus};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::identity::is_move;
@@ -28,6 +28,7 @@ use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, idempotency};
 use crate::model::jobs::{DryRun, JobView};
+use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id};
 use crate::wire::headers::json;
@@ -54,6 +55,8 @@ pub struct CancelBody<'a> {
     /// `true`: returns the affected orders and the total, and changes nothing.
     #[schema(value_type = Option<bool>)]
     dry_run: Raw<'a>,
+    #[schema(value_type = Option<ExpectedBody>)]
+    expected: Raw<'a>,
 }
 
 impl Members for CancelBody<'_> {}
@@ -161,7 +164,8 @@ pub async fn cancel(
         let (found, index) = DryRun::read(&app, (&caller, limited), id, JobKind::Cancellation).await?;
         return Ok(json(StatusCode::OK, &found, index));
     }
-    let done = idempotency::once(&app, &caller, &headers, Command::CancelShow { show: id, message }).await??;
+    let command = MoneyAction::CancelShow { show: id, message }.expecting(read_expected(sent.expected)?);
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
     jobs::accepted(&app, id, &done).await
 }
 

@@ -60,9 +60,11 @@ impl DryRun {
         let stock = |state: &Ledger| {
             let Some(show) = query::show(state, id)? else { return Ok(None) };
             let is_ready = show.organiser.is_some() || query::shows_are_ready(state);
-            Ok(Some((query::availability(state, id, &show, state.meta().now_ms)?.stock, is_ready)))
+            let sold =
+                query::categories(state, &show)?.iter().fold(show.stock.sold, |sum, (_, it)| sum + it.stock.sold);
+            Ok(Some((query::availability(state, id, &show, state.meta().now_ms)?.stock, sold, is_ready)))
         };
-        let (stock, is_ready) = found(app.read(Consistency::Stale, stock).await?)?.value;
+        let (stock, sold_tickets, is_ready) = found(app.read(Consistency::Stale, stock).await?)?.value;
         if !is_ready {
             return Err(refused(&Refusal::ShowsNotReady, 0));
         }
@@ -83,6 +85,7 @@ impl DryRun {
             orders: tally.orders.len(),
             order_ids: tally.orders.into_iter().collect(),
             tickets: tally.tickets,
+            sold_tickets,
             people: tally.people.len(),
             locked_tickets: stock.locked,
             amounts: tally.amounts.into_iter().map(sum).collect(),

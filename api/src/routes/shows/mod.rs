@@ -61,7 +61,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["show_cancelled show_exists"])
         .route(routes!(changes::cancel), Need::Sell, Load::Exempt)
         .takes_if_match()
-        .errors(&["show_cancelled show_not_published shows_not_ready"])
+        .errors(&["not_as_expected show_cancelled show_not_published shows_not_ready"])
         .route(routes!(changes::relocate), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["concurrent_change show_cancelled show_exists show_not_published too_many_moves"])

@@ -45,6 +45,12 @@ pub(super) fn status_and_message(refusal: &BankRefusal) -> (StatusCode, &'static
             StatusCode::CONFLICT,
             "The money of this order is to be repaid; set that amount to 0 before you confirm it",
         ),
+        BankRefusal::Repaid => {
+            (StatusCode::CONFLICT, "The money of this order was returned; send paidAgain if it has come again")
+        }
+        BankRefusal::LargeAmount => {
+            (StatusCode::CONFLICT, "This is over three times the order's total; send largeAmount if it is right")
+        }
         BankRefusal::Invalid(field) => (StatusCode::BAD_REQUEST, name_and_message(field).1),
     }
 }

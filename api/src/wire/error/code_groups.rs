@@ -12,7 +12,7 @@ pub const OUT_OF_STOCK: &str = "ticket_is_listing ticket_resold";
 pub const PASSES: &str = "pass_has_order pass_required";
 pub const PRICES: &str = "currency_not_charged price_not_charged price_too_small";
 pub const PRODUCTIONS: &str = "production_not_found production_not_yours shows_not_ready";
-pub const REFUNDS: &str = "already_refunded not_refundable order_refunded refund_failed refund_too_large \
-    ticket_not_found too_many_refunds";
+pub const REFUNDS: &str = "already_refunded not_as_expected not_refundable order_refunded refund_failed \
+    refund_too_large ticket_not_found too_many_refunds";
 pub const UNTRANSFERABLE: &str = "not_holder sent_by_seller show_cancelled ticket_admitted ticket_listed \
     ticket_offered ticket_refunded ticket_resold ticket_transferred too_many_offers transfer_closed";

@@ -76,6 +76,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
             (StatusCode::CONFLICT, "Your buyers still wait for refunds. Erase the account once they have them")
         }
         RefundNotFailed => (StatusCode::CONFLICT, "Only a refund that has failed can be paid in another way"),
+        NotAsExpected { .. } => (StatusCode::CONFLICT, "The tickets or the amount have changed, so nothing was done"),
         CounterPriceChanged { .. } => (StatusCode::CONFLICT, "A price has changed; check the total before you issue"),
         AddressNotCorrectable => (
             StatusCode::CONFLICT,
@@ -321,6 +322,10 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         Refusal::RefundTooLarge { left_minor, currency } => {
             error.member("refundable", &Price::new(*left_minor, *currency)).member("currency", currency)
         }
+        Refusal::NotAsExpected { amount, ticket_count } => error
+            .member("amount", &amount.map(|(minor, currency)| Price::new(minor, currency)))
+            .member("currency", &amount.map(|(_, currency)| currency))
+            .member("ticketCount", ticket_count),
         Refusal::CounterPriceChanged { price_minor, currency } => {
             error.member("price", &Price::new(*price_minor, *currency)).member("currency", currency)
         }

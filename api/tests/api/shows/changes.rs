@@ -50,8 +50,9 @@ async fn a_cancellation_refunds_what_its_dry_run_names() {
     let dry_run = show.send("POST", "/cancel", json!({"dryRun": true})).await.is(200).body;
     let ids = orders.each_ref().map(|path| path.trim_start_matches("/api/orders/"));
     let amounts = json!([{"currency": "USD", "amount": 80, "amountMinor": 8_000}]);
-    let named =
-        json!({"orders": 3, "orderIds": ids, "tickets": 4, "people": 3, "lockedTickets": 2, "amounts": amounts});
+    let named = json!({
+        "orders": 3, "orderIds": ids, "tickets": 4, "soldTickets": 4, "people": 3, "lockedTickets": 2, "amounts": amounts,
+    });
     assert_eq!(dry_run, named);
     assert_eq!(show.send("POST", "/cancel?dryRun=true", Value::Null).await.is(200).body, named);
     rejected(&show.send("POST", "/cancel?dry_run=true", Value::Null).await, 400, "malformed_query", Some("query"));

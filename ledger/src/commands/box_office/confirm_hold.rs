@@ -10,10 +10,11 @@
 //! - A repeated command changes nothing. One with another method or external id is rejected.
 //! - Since version 11, it confirms a bank transfer, unless its event is over or staff have recorded that its money goes back.
 //! - Since version 12, a repetition with another total or name is rejected too, and that of a hold with another address.
-//!   A buyer's own order needs its required answers, as for a payment.
+//!   A buyer's own order needs its required answers, as for a payment. After staff have returned a transfer's money,
+//!   they must say that it has come again.
 //!
 //! Stories: "a hold is confirmed or released", "a late confirmation needs free stock", "staff confirm a buyers order",
-//! "a confirmation checks its total".
+//! "a confirmation checks its total", "returned money buys no tickets".
 
 use std::collections::BTreeMap;
 
@@ -64,7 +65,7 @@ pub(crate) fn run<S: Write>(
         return Err(Refusal::CounterPriceChanged { price_minor: order.total_minor(), currency: order.currency }.into());
     }
     if order.bank_transfer().is_some() {
-        check_bank_transfer(entry, &order, show_id, &tickets)?;
+        check_bank_transfer(entry, &order, show_id, &tickets, tagged)?;
     } else if !order.is_hold() && entry.has(Feature::CheckedConfirmations) {
         check_answers(entry, id, &order, &name)?;
     }
@@ -146,9 +147,14 @@ fn check_bank_transfer<S: Write>(
     order: &Order,
     show: ShowId,
     tickets: &[Ticket],
+    tagged: &IssueFields,
 ) -> Result<(), Stop> {
     if order.bank_money_due() > 0 {
         return Err(BankRefusal::RepaymentDue.into());
+    }
+    let was_repaid = order.bank_transfer().is_some_and(|transfer| transfer.repaid_minor > 0);
+    if was_repaid && tagged.paid_again.is_none() && entry.has(Feature::CheckedBankMoney) {
+        return Err(BankRefusal::Repaid.into());
     }
     for ticket in tickets {
         if is_over(entry, ticket)? {

@@ -2,7 +2,8 @@
 //!
 //! Its tickets go back, and a credit note cancels what is left of the invoice. Nothing counts as repaid: the amount
 //! leaves the till in which the invoice was issued.
-//! Since version 11, it also ends a bank transfer that staff have confirmed by mistake.
+//! Since version 11, it also ends a bank transfer that staff have confirmed by mistake. Since version 12, the order and
+//! its tickets leave the till too.
 //!
 //! Story: "a claim ends without money".
 
@@ -19,6 +20,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, (show, id): (
     if !order.issued.is_some_and(|issued| may_be_unpaid(issued.method)) {
         return Err(Refusal::NotOnInvoice.into());
     }
+    entry.check_expected_lines((id, &order), |_| true)?;
     let all: Vec<_> = order.lines.iter().map(|line| (line.ticket, u64::MAX)).collect();
     let added = entry.owe_refund(id, &all, RefundReason::Operator)?;
     let mut refunding = entry.open_refunds(id, entry.order_required(id)?)?;
@@ -30,6 +32,6 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, (show, id): (
         (claim.status, claim.tagged.unpaid) = (RefundStatus::Done, Some(()));
     }
     entry.save_refunds(refunding)?;
-    entry.remove_from_till(&order, unpaid_minor)?;
+    entry.remove_from_till(id, unpaid_minor)?;
     Ok(Reply::Done)
 }

@@ -79,6 +79,7 @@ fn refund_within<S: Write>(
     own: &[TicketId],
     part: &RefundPart,
 ) -> Decided {
+    entry.check_expected_lines((id, &order), |ticket| own.contains(&ticket) && part.concerns(ticket))?;
     let refunding = entry.open_refunds(id, order)?;
     if refunding.payment.is_some() && !refunding.is_captured() {
         return Err(Refusal::NotRefundable { order: id }.into());

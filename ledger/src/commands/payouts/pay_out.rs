@@ -27,7 +27,9 @@ pub(crate) fn by_hand<S: Write>(
     }
     let control = entry.state.payout_control()?;
     let may_exceed = control.policy.paused && (control.lost_since_ms.is_some() || !entry.has(Feature::GuardedBalances));
-    if amount_minor > entry.payable_minor(key)? && !may_exceed {
+    let due_minor = entry.payable_minor(key)?;
+    entry.check_expected_amount(due_minor, currency)?;
+    if amount_minor > due_minor && !may_exceed {
         return Err(PayoutRefusal::ExceedsDue.into());
     }
     let payout = PayoutId(entry.mint());

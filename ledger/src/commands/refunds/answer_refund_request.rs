@@ -42,6 +42,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     } else if tickets.is_empty() {
         return Err(Refusal::RefundNotAsked.into());
     }
+    entry.check_expected_lines((id, &order), |ticket| tickets.contains(&ticket))?;
     if grant {
         entry.check_not_transferred(&order, &tickets)?;
         let refunding = entry.open_refunds(id, order)?;

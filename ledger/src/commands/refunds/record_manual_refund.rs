@@ -22,6 +22,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, order: OrderI
     let is_disputed =
         payment.as_ref().is_some_and(|it| it.has_open_dispute()) && Feature::Journal.enabled(entry.state.meta.version);
     let refund = refunding.book.get_mut(id).ok_or(Refusal::RefundNotFound)?;
+    let owed_minor = if refund.status == RefundStatus::Done { 0 } else { refund.amount_minor() };
+    entry.check_expected_amount(owed_minor, refund.currency)?;
     match (refund.status, refund.channel) {
         (_, RefundChannel::Manual) => return unchanged(),
         _ if is_disputed => return Err(Refusal::DisputeOpen.into()),

@@ -28,6 +28,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if !matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded) {
         return Err(Refusal::NotRefundable { order: id }.into());
     }
+    entry.check_expected_lines((id, &order), |ticket| part.concerns(ticket))?;
     let refunding = entry.open_refunds(id, order)?;
     if refunding.payment.is_some() && !refunding.is_captured() {
         return Err(Refusal::NotRefundable { order: id }.into());

@@ -5,8 +5,9 @@
 //!
 //! Story: "a buyer asks for a refund".
 
+use crate::entities::TicketAnswer;
 use crate::entry::{Caller, Decided, Entry};
-use crate::id::OrderId;
+use crate::id::{OrderId, TicketId};
 use crate::limits::REASON_CHARS_MAX;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
@@ -18,6 +19,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     let mut order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
     let request = entry.state.refund_request(order.user, id)?.filter(|request| request.answer.is_none());
     let request = request.ok_or(Refusal::RefundNotAsked)?;
+    let is_open =
+        |ticket: TicketId| request.tickets.iter().any(|it| it.ticket == ticket && it.answer == TicketAnswer::Open);
+    entry.check_expected_lines((id, &order), |ticket| request.tickets.is_empty() || is_open(ticket))?;
     let tickets: Vec<_> = request.tickets.iter().map(|it| it.ticket).collect();
     entry.refuse_requested_tickets(id, &mut order, request, &tickets, reason)?;
     Ok(Reply::Order { order: id, version: order.version })

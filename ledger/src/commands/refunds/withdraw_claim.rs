@@ -42,6 +42,8 @@ pub(crate) fn run<S: Write>(
             _ => return Err(Refusal::RefundSent.into()),
         },
     };
+    let owed_minor = ids.iter().filter_map(|id| book.get(*id)).map(|claim| claim.amount_minor()).sum();
+    entry.check_expected_amount(owed_minor, refunding.order.currency)?;
     if ids.is_empty() {
         return unchanged();
     }

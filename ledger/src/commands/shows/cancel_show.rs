@@ -10,6 +10,7 @@
 //! recovered refund has left".
 
 use crate::entities::{JobKind, ShowStatus};
+use crate::entry::expected::Stake;
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::{JobId, ShowId};
@@ -32,6 +33,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId, m
     if organiser.is_none() && entry.state.migration_is_due() {
         return Err(Refusal::ShowsNotReady.into());
     }
+    let ticket_count = Some(entry.tickets_sold(id)?);
+    entry.check_expected(Stake { ticket_count, ..Stake::default() })?;
     let version = entry.update_show(id, EventType::ShowCancelled, |show| {
         show.status = ShowStatus::Cancelled;
         (show.reminder_ms, show.suspended) = (None, false);

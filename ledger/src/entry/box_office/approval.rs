@@ -43,6 +43,7 @@ impl<S: Write> Entry<'_, S> {
             | Command::SetBuyerName { order, .. }
             | Command::SetAnswers { order, .. } => self.order(*order)?.and_then(|order| order.shows.first().copied()),
             Command::RefundSale { order, .. } => self.order_on_all_dates(*order)?.map(|order| order.shows[0]),
+            Command::Expecting { action, .. } => self.box_office_show(&action.command())?,
             _ => None,
         })
     }

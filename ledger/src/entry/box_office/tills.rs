@@ -12,6 +12,7 @@ use crate::refund_book::RefundBook;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// Returns the beginning of the keys of a show's tills in the span that contains `time_ms`.
 pub(crate) fn till_prefix(show: ShowId, time_ms: u64) -> Vec<u8> {
@@ -38,11 +39,17 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Takes money that never arrived out of the till in which its order was issued.
-    pub fn remove_from_till(&mut self, order: &Order, amount_minor: u64) -> Result<(), StoreError> {
+    pub fn remove_from_till(&mut self, id: OrderId, amount_minor: u64) -> Result<(), StoreError> {
+        let mut order = self.order_required(id)?;
         let (Some(issued), Some(show)) = (order.issued, order.till_show()) else { return Ok(()) };
         let key = till_key(show, order.issued_ms(), issued.staff, issued.method);
-        let till: Till = self.state.row_required(Table::Tills, &key)?;
-        self.state.put(Table::Tills, &key, &Till { taken_minor: till.taken_minor - amount_minor, ..till })
+        let mut till: Till = self.state.row_required(Table::Tills, &key)?;
+        till.taken_minor -= amount_minor;
+        if self.has(Feature::UnpaidTills) && order.tagged.left_till.replace(()).is_none() {
+            (till.orders, till.tickets) = (till.orders - 1, till.tickets - order.lines.len() as u64);
+            self.state.put(Table::Orders, id.as_bytes(), &order)?;
+        }
+        self.state.put(Table::Tills, &key, &till)
     }
 
     /// Leaves the owed refunds of an issued order to its box office, and lists the order while it has any.
@@ -91,8 +98,7 @@ impl<S: Write> Entry<'_, S> {
         let mut refunding = self.open_refunds(id, order.clone())?;
         let mut repaid_minor = 0;
         for (refund_id, refund) in &mut refunding.book.refunds {
-            let is_owed = (refund.status, refund.channel) == (RefundStatus::Owed, RefundChannel::BoxOffice);
-            if is_owed && is_repaid(*refund_id, refund) {
+            if refund.is_owed_by_box_office() && is_repaid(*refund_id, refund) {
                 refund.status = RefundStatus::Done;
                 repaid_minor += refund.amount_minor();
             }

@@ -146,7 +146,9 @@ impl<S: Write> Entry<'_, S> {
         if !self.state.payout_control()?.may_transfer() {
             return Err(PayoutRefusal::Paused.into());
         }
-        let due_minor = self.payable_minor(key)?.min(PAYOUT_MINOR_MAX);
+        let due_minor = self.payable_minor(key)?;
+        self.check_expected_amount(due_minor, key.currency)?;
+        let due_minor = due_minor.min(PAYOUT_MINOR_MAX);
         let account = self.state.payout_account(key.provider, key.seller)?.connected.filter(|it| it.is_ready);
         let account = account.ok_or(PayoutRefusal::AccountNotReady)?.id;
         let amount_minor = due_minor - due_minor % card_amounts::step(key.currency);

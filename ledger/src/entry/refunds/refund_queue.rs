@@ -6,9 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::entities::{
-    Order, OrderRefund, RefundChannel, RefundHold, RefundReason, RefundStatus, RefundSum, RefundSums,
-};
+use crate::entities::{Order, OrderRefund, RefundHold, RefundReason, RefundStatus, RefundSum, RefundSums};
 use crate::entry::Entry;
 use crate::entry::emit::Emitted;
 use crate::event::{EventBody, EventType, More};
@@ -46,8 +44,7 @@ pub(crate) fn sums_key(show: ShowId, currency: Currency) -> Vec<u8> {
 /// out, because it does not move by itself. It has its own list.
 pub(crate) fn amounts_by_show(refund: &OrderRefund) -> BTreeMap<Vec<u8>, u64> {
     let mut amounts = BTreeMap::new();
-    let waits_for_staff = (refund.status, refund.channel) == (RefundStatus::Owed, RefundChannel::BoxOffice);
-    let is_counted = !waits_for_staff && refund.tagged.undoes_import.is_none();
+    let is_counted = !refund.is_owed_by_box_office() && refund.tagged.undoes_import.is_none();
     for line in refund.lines.iter().filter(|line| line.amount_minor > 0 && is_counted) {
         if let Some(show) = line.show {
             *amounts.entry(sums_key(show, refund.currency)).or_default() += line.amount_minor;

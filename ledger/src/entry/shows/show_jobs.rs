@@ -110,7 +110,7 @@ impl<S: Write> Entry<'_, S> {
         self.state.insert(Table::ShowJobs, &keys::pair(show.0, id.0), &job)
     }
 
-    pub(super) fn tickets_sold(&mut self, show: ShowId) -> Result<u32, StoreError> {
+    pub fn tickets_sold(&mut self, show: ShowId) -> Result<u32, StoreError> {
         let show = self.show_required(show)?;
         let mut sold = show.stock.sold;
         for category in show.categories.clone() {

@@ -1,11 +1,12 @@
 //! Generates the commands about bank transfers.
 
-use holdfast_ledger::command::{BankRequest, Command, OrganiserFields};
+use holdfast_ledger::command::{BankRequest, Command, Expected, MoneyAction, OrganiserFields};
 use holdfast_ledger::entities::BankAccount;
 use holdfast_ledger::id::{Id, ShowId};
+use proptest::collection::vec;
 use proptest::prelude::*;
 
-use super::{SHOW_INDEX, decimal, id, maybe, name, number, order, text, user};
+use super::{SHOW_INDEX, decimal, id, maybe, name, number, order, small, text, ticket, user};
 
 pub fn commands() -> BoxedStrategy<Command> {
     let show = prop_oneof![4 => Just(Id::mint(0, SHOW_INDEX, 0)), 1 => id()].prop_map(ShowId);
@@ -28,5 +29,11 @@ pub fn commands() -> BoxedStrategy<Command> {
         amount,
         tagged: Default::default(),
     });
-    prop_oneof![permit.boxed(), set.boxed(), request.boxed(), record.boxed()].boxed()
+    let expected = (maybe(decimal()), maybe(vec(ticket(), 0..3)), maybe(small()))
+        .prop_map(|(amount, tickets, ticket_count)| Expected { amount, tickets, ticket_count });
+    let expecting = (order(), any::<bool>(), expected).prop_map(|(order, grant, expected)| {
+        let action = Box::new(MoneyAction::AnswerRefundRequest { order, grant, reason: String::new() });
+        Command::Expecting { action, expected }
+    });
+    prop_oneof![permit.boxed(), set.boxed(), request.boxed(), record.boxed(), expecting.boxed()].boxed()
 }

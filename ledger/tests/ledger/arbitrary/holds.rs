@@ -20,7 +20,8 @@ pub fn commands() -> BoxedStrategy<Command> {
         let flags = (weighted(0.2, Just(())), weighted(0.2, Just(())), weighted(0.2, Just("de")));
         (maybe(name()), code, weighted(0.1, decimal()), flags).prop_map(|(external_id, code, total, flags)| {
             let (replaces, standard_prices, tag) = flags;
-            IssueFields { external_id, code, total, replaces, standard_prices, language: tag.and_then(Language::parse) }
+            let (language, paid_again) = (tag.and_then(Language::parse), standard_prices);
+            IssueFields { external_id, code, total, replaces, standard_prices, language, paid_again }
         })
     };
     let buyer = || (name(), weighted(0.3, text()), fields());

@@ -1119,7 +1119,7 @@ fn about_payouts() -> BoxedStrategy<Command> {
                     tagged,
                 }
             }
-            11 => Command::ApproveRefunds { seller, tagged },
+            11 => Command::ApproveRefunds { seller, tagged: Default::default() },
             12 => {
                 let transfer = ReportedTransfer {
                     id: text.clone(),

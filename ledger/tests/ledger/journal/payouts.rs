@@ -99,7 +99,9 @@ impl Shop {
         match step {
             ShopStep::Charge(step) => _ = self.charge.run(&[step]),
             ShopStep::SellerRefunds(at) => self.refund(at),
-            ShopStep::Approve(at) => _ = ledger.system(Command::ApproveRefunds { seller: sellers[at].user, tagged }),
+            ShopStep::Approve(at) => {
+                _ = ledger.system(Command::ApproveRefunds { seller: sellers[at].user, tagged: Default::default() })
+            }
             ShopStep::Ban(at) => _ = ledger.system(Command::BanUser { user: sellers[at].user }),
             ShopStep::Unban(at) => _ = ledger.system(Command::UnbanUser { user: sellers[at].user }),
             ShopStep::Request(at) => {

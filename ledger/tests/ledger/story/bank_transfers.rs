@@ -5,10 +5,10 @@
 //! | `permit_transfers ann [false]` | an operator's permission |
 //! | `ann: bank_account ["IBAN"] [holder=…]` | sets or removes the account |
 //! | `bob: by_transfer o1 [name=…] [email=…] [by="200:00:00"]` | the request of a buyer or of staff |
-//! | `ann: received s1 o1 "40"` | money for an ended order |
+//! | `ann: received s1 o1 "40" [large=true]` | money for an ended order |
 //! | `pay_to o1`, `find_transfers ann ["words"]` | prints an order's account, and the open or the matching transfers |
 
-use holdfast_ledger::command::{BankRequest, Command, Edit};
+use holdfast_ledger::command::{BankMoneyFields, BankRequest, Command, Edit};
 use holdfast_ledger::entities::{BankAccount, BankTerms};
 use holdfast_ledger::id::{OrderId, ShowId, UserId};
 use holdfast_ledger::query;
@@ -44,6 +44,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         }
         _ => {
             let order = OrderId(subject(arguments, story)?);
+            let tagged = BankMoneyFields { large: arguments.take_key("large").map(|_| ()) };
             Command::RecordBankMoney { show: ShowId(id), order, amount: text(arguments)?.parse()?, tagged }
         }
     })

@@ -5,7 +5,7 @@
 //! | `ann: issue s1 cash "2" [in=c1] [named=Child] [seen=20] [name=…] [email=…]` | the best available; `t1 t2` in place of the quantity names seats, and `"t1 Child"` has a price of its own |
 //! | `ann: hold s1 "2" [external=…] …` | like `issue`, which also takes an external id |
 //! | `ann: hold s1 "2" external=… replace=true`, `ann: extend_hold o1` | changes of a hold |
-//! | `ann: confirm_hold s1 o1 cash [name=…] [email=…] [external=…]`, `ann: release_hold o1 [version=N]` | the end of a hold |
+//! | `ann: confirm_hold s1 o1 cash [name=…] [email=…] [external=…] [again=true]`, `ann: release_hold o1 [version=N]` | the end of a hold |
 //! | `ann: exchange s1 o1 t1 t2 to=s2 for="t7 t8"` | an exchange; `for=c2` takes the best of a category |
 //! | `bob: buyer_name o1 "Bob Miller"` | the name in an order |
 //! | `ann: refund_order s1 o1 [t1 t2] [amount=10]`, `ann: repaid s1 o1`, `ann: relist_refunded s1 o1 t1` | refunds |
@@ -121,7 +121,9 @@ fn buyer(arguments: &mut Arguments) -> (String, Option<String>, IssueFields) {
     let code = arguments.take_key("code").map(Into::into);
     let total = arguments.take_key("total").map(|total| total.parse().expect("an amount"));
     let replaces = arguments.take_key("replace").map(|_| ());
-    (name.unwrap_or_default(), email, IssueFields { external_id, code, total, replaces, ..IssueFields::default() })
+    let paid_again = arguments.take_key("again").map(|_| ());
+    let tagged = IssueFields { external_id, code, total, replaces, paid_again, ..IssueFields::default() };
+    (name.unwrap_or_default(), email, tagged)
 }
 
 fn issue<S: Write>(

@@ -33,8 +33,9 @@
 //!
 //! [`super::shows`] has the commands about shows and guests.
 //! Every line may have an idempotency key: `key=… [request=N]`. Another `request` stands for another body.
+//! An action on money may name what its caller saw: `[saw=20] [saw_tickets="t1 t2"] [saw_count=N]`.
 
-use holdfast_ledger::command::{Command, NewTicket, Seen, Service, Wanted};
+use holdfast_ledger::command::{Command, Expected, MoneyAction, NewTicket, Seen, Service, Wanted};
 use holdfast_ledger::entities::{
     ApiVersion, Dispute, Fence, Operation, Payment, Policy, Roles, Scopes, Step, TicketDetails,
 };
@@ -66,6 +67,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
     let mut arguments = line.consume_args();
     let request = arguments.take_key("request").map(str::parse).transpose()?;
     let key = arguments.take_key("key").map(|key| (key.to_string(), request));
+    let expected = expected(&mut arguments, story)?;
     let command = match line.name.as_str() {
         "signup" | "signin" | "signout" | "roles" | "ban" | "unban" | "erase" => {
             user(line, who, &mut arguments, story)?
@@ -135,7 +137,22 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         },
     };
     arguments.reject_next()?;
+    let command = match expected == Expected::default() {
+        true => command,
+        false => MoneyAction::of(command).ok_or("the command compares nothing")?.expecting(expected),
+    };
     Ok(StoryLine { name: line.to_string(), command, key })
+}
+
+fn expected<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Expected> {
+    let tickets = |names: &str| -> Fallible<Vec<TicketId>> {
+        names.split_whitespace().map(|name| story.names.id(name).map(TicketId)).collect()
+    };
+    Ok(Expected {
+        amount: arguments.take_key("saw").map(str::parse).transpose()?,
+        tickets: arguments.take_key("saw_tickets").map(tickets).transpose()?,
+        ticket_count: arguments.take_key("saw_count").map(str::parse).transpose()?,
+    })
 }
 
 fn user<S: Write>(

@@ -175,6 +175,11 @@ impl Names {
             DisputeOpen | RefundSent | NotOnInvoice | NothingToCorrect | RefundsOwed => String::new(),
             AddressNotCorrectable => String::new(),
             CounterPriceChanged { price_minor, currency } => format!("to {}", money(*price_minor, *currency)),
+            NotAsExpected { amount, ticket_count } => {
+                let parts =
+                    [amount.map(|(minor, of)| money(minor, of)), ticket_count.map(|it| format!("{it} tickets"))];
+                Vec::from_iter(parts.into_iter().flatten()).join(", ")
+            }
             RefundTooLarge { left_minor, currency } => format!("{} left", money(*left_minor, *currency)),
             AlreadyRefunded { ticket: t } | RefundDeadlinePassed { ticket: t, .. } => ticket(t),
             RefundFailed { refund } => self.of(refund.0),

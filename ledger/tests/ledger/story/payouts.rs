@@ -71,7 +71,9 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 tagged: PayoutPolicyFields { refunds_need_cover: flag(arguments, "cover") },
             }
         }
-        "approve_refunds" => Command::ApproveRefunds { seller: UserId(subject(arguments, story)?), tagged },
+        "approve_refunds" => {
+            Command::ApproveRefunds { seller: UserId(subject(arguments, story)?), tagged: Default::default() }
+        }
         "pay_out" => {
             let (seller, amount_minor) = (UserId(subject(arguments, story)?), text(arguments)?.parse()?);
             Command::RecordPayout { seller, currency, amount_minor, reference: text(arguments)?, tagged }

@@ -55,6 +55,7 @@ const EXPECTED: &[&str] = &[
     "capacity_too_low",
     "charge_disputed",
     "email_required",
+    "not_as_expected",
     "order_cancelled",
     "order_expired",
     "payment_in_progress",

@@ -50,9 +50,10 @@ pub const BANK_TRANSFERS: Topic = Topic {
             let status = w.any([OrderStatus::Created, OrderStatus::Cancelled(CancelReason::Expired)]);
             let (staff, show, order, row) = at_counter(w, |it| is_transfer(it) && it.status == status)?;
             let method = IssueMethod::External;
+            let paid_again = row.bank_transfer().filter(|it| it.repaid_minor > 0 && w.one_in(2)).map(|_| ());
             let total = Some(row.currency.display(row.total_minor() + w.any([0, 0, 0, 10])));
             let confirmation = Box::new(Confirmation { show, order, method, name: none(), email: None });
-            Some((staff, ConfirmHold { confirmation, tagged: IssueFields { total, ..none() } }))
+            Some((staff, ConfirmHold { confirmation, tagged: IssueFields { total, paid_again, ..none() } }))
         }),
         step("ConfirmHold", 8, |w| {
             let (staff, show, order, _) = at_counter(w, |it| it.awaits_bank_transfer() && meets_another_topic(w, it))?;

@@ -1,9 +1,10 @@
 //! Buyers request refunds, and sellers and operators decide about them.
 
 use holdfast_ledger::command::Command::*;
-use holdfast_ledger::command::{Claims, RefundPart};
+use holdfast_ledger::command::{Claims, Expected, MoneyAction, RefundPart};
 use holdfast_ledger::entities::{Order, OrderStatus, RefundRequest, RefundStatus};
 use holdfast_ledger::id::OrderId;
+use holdfast_ledger::query;
 use holdfast_ledger::storage::tables::Table;
 
 use super::super::plan::{Topic, step};
@@ -33,6 +34,15 @@ pub const REFUNDS: Topic = Topic {
                 Some(ticket) => Some((w.staff(ticket.seller)?, answer)),
                 None => w.one_of(w.operator(), [answer, RefuseRefund { order, reason: "Rules".into() }]),
             }
+        }),
+        // In a race, another command has changed the order since its caller read it.
+        step("Expecting", 3, |w| {
+            let (order, row) = w.order(is_complete)?;
+            let left_minor: u64 = query::refundable_lines(&w.state, order, &row).unwrap().iter().sum();
+            let expected = Expected { amount: Some(row.currency.display(left_minor)), ..none() };
+            let grant = MoneyAction::AnswerRefundRequest { order, grant: true, reason: none() };
+            let refund = MoneyAction::RefundLines { order, part: part(w, &row) };
+            Some((w.operator(), w.any([grant, refund]).expecting(expected)))
         }),
         step("RetryRefund", 2, |w| {
             let (order, refund) = w.refund(|it| it.status == RefundStatus::Failed || it.tagged.hold.is_some())?;
