@@ -1,4 +1,5 @@
-// What a gate keeps on its phone: the page, the door's list, and a journal of its own scans. The list has buyers' names, and no addresses.
+// What a gate keeps on its phone: the page, the door's list, and a journal of what it has done and learnt since.
+// They have buyers' names, and no addresses.
 
 import { canCheckSignatures } from "./gate-codes.js";
 
@@ -6,13 +7,15 @@ import { canCheckSignatures } from "./gate-codes.js";
  * @typedef {{ ticketId: string, orderId: string, issue: number }} Code
  * @typedef {Code & { orderNumber: string, title: string, category?: string, priceName?: string, name?: string,
  *   section?: string, row?: string, seat?: string, admittedAt?: string, gate?: string, barcodeHash?: string,
- *   days?: number[], answers?: { label: string, value: string | true }[] }} Ticket
+ *   days?: number[], answers?: { label: string, value: string | true }[], reason?: string }} Ticket
  * @typedef {{ number: number, date: string, endsAt: string }} Day
  * @typedef {{ kid: string, x: string }} Key
  * @typedef {{ showId: string, gate: string, startsAt: string, timeZone: string, cancelled: boolean, admitted: number, expected: number, conflicts: number,
  *   now: string, admitsFrom: string, admitsUntil: string, dayTimes?: Day[], issuer: string, keys: Key[] }} Door
  * @typedef {Partial<Code> & { ticketId: string, scanId?: string, scannedAt?: string }} Action A scan, or without `scannedAt` an undo.
- * @typedef {{ id: string, action: Action, sentMs?: number }} Entry `sentMs`: when the ledger had it, by this phone's clock.
+ * @typedef {{ id: string, action: Action, sentMs?: number, told?: Ticket, isWithdrawal?: boolean }} Entry
+ *   `sentMs`: when the ledger had it, by this phone's clock. `told`: a ticket as the ledger described it, with the `reason`
+ *   if its code is void. `isWithdrawal`: the undo of a scan that was not uploaded.
  * @typedef {{ loadedMs: number, tickets: Ticket[] }} List `loadedMs`: when its first page was requested, by this phone's clock.
  */
 
@@ -31,7 +34,7 @@ export let canWorkOffline = false;
 export const newId = () => Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(36)).join("-");
 
 /**
- * Returns the scans and undos that the list may not show yet, oldest first. They are read each time, because another tab
+ * Returns the entries that the list may not show yet, oldest first. They are read each time, because another tab
  * may have added some.
  * @returns {Entry[]}
  */
@@ -44,11 +47,38 @@ export const unsent = () => journal().filter((entry) => !entry.sentMs);
 export const changeJournal = (change) => localStorage.setItem(JOURNAL, JSON.stringify(change(journal())));
 
 /**
- * Adds to the journal. Throws if the phone cannot store it.
+ * Queues a scan for its upload. Throws if the phone cannot store it.
  * @param {Action} action
- * @param {number} [sentMs]
  */
-export const record = (action, sentMs) => changeJournal((entries) => [...entries, { id: newId(), action, sentMs }]);
+export const recordScan = (action) => changeJournal((entries) => [...entries, { id: newId(), action }]);
+
+/**
+ * Queues an undo. If its scan is still queued, it replaces that, whose upload would be a conflict once the guest has
+ * entered elsewhere. The undo is sent all the same, because only the response to the scan may have been lost.
+ * @param {string} ticketId
+ * @param {string} [scanId]
+ */
+export function recordUndo(ticketId, scanId) {
+  const queued = unsent().find(({ action }) => action.scannedAt && action.scanId === scanId);
+  const undo = { id: newId(), action: { ticketId, scanId }, isWithdrawal: Boolean(queued) };
+  changeJournal((entries) => [...entries.filter(({ id }) => id !== queued?.id), undo]);
+}
+
+/**
+ * Returns whether a scan or an undo of a ticket waits for its upload.
+ * @param {string} [ticketId]
+ */
+export const isQueued = (ticketId) => unsent().some(({ action }) => action.ticketId === ticketId);
+
+/**
+ * Keeps what the ledger has said about tickets, until a newer list says it too.
+ * @param {Ticket[]} tickets
+ */
+export function remember(tickets) {
+  const current = tickets.filter(({ ticketId }) => canWorkOffline && !isQueued(ticketId));
+  const added = current.map((told) => ({ id: newId(), action: { ticketId: told.ticketId }, sentMs: Date.now(), told }));
+  if (added.length > 0) changeJournal((entries) => [...entries, ...added]);
+}
 
 /**
  * Returns the door as it was last read, and how far the node's clock is ahead of this phone's.
@@ -67,6 +97,15 @@ export function dayNumber(ms) {
   const days = door()?.dayTimes ?? [];
   return days.find((day) => ms < Date.parse(day.endsAt))?.number ?? (days.length < DAYS_MAX ? days.length || 1 : Infinity);
 }
+
+/** The ledger's time. If the phone's clock was set back since the last response, it is the time of that response. */
+export const nowMs = () => Math.max(Date.now() + (door()?.aheadMs ?? 0), Date.parse(door()?.now ?? "") || 0);
+
+/**
+ * Returns whether a ticket was used today. An add-on, which has no days, counts only once.
+ * @param {Ticket} [ticket]
+ */
+export const isUsed = (ticket) => ticket?.admittedAt && (ticket.days?.length === 0 || dayNumber(Date.parse(ticket.admittedAt)) >= dayNumber(nowMs()));
 
 /** @param {Door} read A door that was saved before keeps its `aheadMs`. */
 export const saveDoor = (read) => localStorage.setItem(DOOR, JSON.stringify({ aheadMs: Date.parse(read.now) - Date.now(), ...read }));
@@ -99,14 +138,27 @@ export async function saveList(loaded) {
 }
 
 /**
- * Returns a ticket of the list, with this gate's own scans and undos since it was loaded.
+ * Returns a ticket of the list, with what this gate has done and learnt since it was loaded.
  * @param {string} ticketId
  * @returns {Ticket | undefined}
  */
 export function listed(ticketId) {
-  const ticket = list.tickets.get(ticketId);
-  const last = journal().findLast((entry) => entry.action.ticketId === ticketId);
-  return ticket && last ? { ...ticket, admittedAt: last.action.scannedAt, gate: door()?.gate } : ticket;
+  let ticket = list.tickets.get(ticketId);
+  for (const { action, told } of journal()) {
+    // A void code says nothing about the ticket's current one.
+    if (action.ticketId !== ticketId || told?.reason) continue;
+    ticket = told ?? (ticket && { ...ticket, admittedAt: action.scannedAt, gate: door()?.gate });
+  }
+  return ticket;
+}
+
+/**
+ * Returns why a code is void, if that is the last thing that the ledger has said about it.
+ * @param {Code} code
+ */
+export function voidReason({ ticketId, orderId, issue }) {
+  const last = journal().findLast(({ told }) => told?.ticketId === ticketId && told.orderId === orderId && told.issue === issue);
+  return last?.told?.reason;
 }
 
 /**
@@ -133,8 +185,10 @@ export async function savePage(html) {
   await navigator.serviceWorker.ready;
 }
 
-/** Drops the page and the list of a revoked gate, so that it admits nobody offline either. */
+/** Drops the page and the tickets of a gate whose link has ended, so that it admits nobody offline either. */
 export async function forget() {
   useList({ loadedMs: 0, tickets: [] });
-  if (canWorkOffline) await caches.delete(CACHE);
+  if (!canWorkOffline) return;
+  changeJournal((entries) => entries.filter((entry) => !entry.sentMs));
+  await caches.delete(CACHE);
 }

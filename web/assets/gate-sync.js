@@ -14,7 +14,7 @@ const LIST_AGE_MS = { least: 60_000, perTicket: 10 };
 const [, , SHOW, TOKEN] = PATH.split("/");
 
 /** What the last requests have shown. */
-export const connection = { isOnline: navigator.onLine, isRevoked: false, isPageSaved: false };
+export const connection = { isOnline: navigator.onLine, isRevoked: false, isReplaced: false, isPageSaved: false };
 
 /**
  * Returns a signal that ends a request. Before iOS 16 there is no `AbortSignal.timeout`.
@@ -44,6 +44,7 @@ export async function request(route, body, timeoutMs = TIMEOUT_MS) {
     });
     const read = response.status === 204 ? null : await response.json();
     connection.isRevoked = ["gate_revoked", "gate_not_found"].includes(read?.errors?.[0]?.code);
+    connection.isReplaced = read?.replaced === true;
     connection.isOnline = response.status < 500 && response.status !== 429;
     if (connection.isRevoked) await forget();
     else if (connection.isOnline) return { ok: response.ok, body: read, next: response.headers.get("x-next-cursor") };
@@ -62,9 +63,22 @@ export async function fetchPage(query = "") {
 }
 
 /**
+ * Replaces a part of the page with that of a newer copy.
+ * @param {string} id
+ * @param {string | undefined} html
+ */
+export function replace(id, html) {
+  const part = html && new DOMParser().parseFromString(html, "text/html").getElementById(id);
+  const shown = document.getElementById(id);
+  if (!part || !shown) return;
+  shown.replaceChildren(...part.childNodes);
+  Object.assign(shown.dataset, part.dataset);
+}
+
+/**
  * Uploads the journal in its order: scans in batches, and undos one by one. A repeated upload changes nothing, so an
  * entry stays until a response has arrived.
- * @param {(message: string) => void} onRejectedUndo
+ * @param {(ticketId: string, message: string) => void} onRejectedUndo
  */
 export async function upload(onRejectedUndo) {
   for (let waiting = unsent(); waiting.length > 0; waiting = unsent()) {
@@ -83,7 +97,9 @@ export async function upload(onRejectedUndo) {
     const sentMs = Date.now();
     if (response.ok) changeJournal((entries) => entries.map((entry) => (ids.has(entry.id) ? { ...entry, sentMs } : entry)));
     else changeJournal((entries) => entries.filter((entry) => !ids.has(entry.id)));
-    if (!response.ok) onRejectedUndo(response.body.errors[0].message);
+    const error = response.ok ? undefined : response.body.errors[0];
+    const hasNothingToUndo = batch[0].isWithdrawal && error?.code === "not_admitted";
+    if (error && !hasNothingToUndo) onRejectedUndo(actions[0].ticketId, error.message);
   }
 }
 

@@ -4,9 +4,11 @@
 
 import { hasCamera, readCodes } from "./camera.js";
 import { barcodeHash, readCode } from "./gate-codes.js";
-import { allowSound, clock, dismiss, namedDays, place, price, screenOf, show } from "./gate-result.js";
-import { canWorkOffline, dayNumber, door, list, listed, newId, openList, record, saveDoor, unsent } from "./gate-store.js";
-import { connection, fetchPage, prepareForOffline, readDoor, request, SCAN_TIMEOUT_MS, upload } from "./gate-sync.js";
+import { lookUp } from "./gate-lookup.js";
+import { allowSound, clock, dismiss, screenOf, show } from "./gate-result.js";
+import { followScanner } from "./gate-scanner.js";
+import { canWorkOffline, dayNumber, door, isQueued, isUsed, list, listed, newId, nowMs, openList, recordScan, recordUndo, remember, saveDoor, unsent, voidReason } from "./gate-store.js";
+import { connection, fetchPage, prepareForOffline, readDoor, replace, request, SCAN_TIMEOUT_MS, upload } from "./gate-sync.js";
 import { t } from "./texts.js";
 
 /**
@@ -18,32 +20,25 @@ import { t } from "./texts.js";
 
 /** The pause between two rounds of requests in the background, in milliseconds. */
 const SYNC_MS = { online: 10_000, offline: 3_000 };
-/** The most tickets that a lookup without a network lists. An order has no more. */
-const FOUND_MAX = 100;
 /** This tab's key for whether the camera was on. */
 const CAMERA = "gate-camera";
-/** @type {Screen} */
-const REVOKED = { tone: "bad", heading: t("door-this-link-was-revoked"), explanation: t("door-ask-organiser-new-one") };
+/** Rejections of a valid code, which the list can decide by the ticket's admission and days. */
+const OF_VALID_CODES = ["admitted", "other_day"];
+/** Rejections that say nothing about the ticket that they name. */
+const OF_THE_SCAN = ["undone", "unknown_key"];
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 /** @param {string} message Of the API, which speaks only English. */
 const rejection = (message) => (document.documentElement.lang.startsWith("en") ? message : t("failure-not-possible-at-moment"));
-/** The ledger's time. If the phone's clock was set back since the last response, it is the time of that response. */
-const nowMs = () => Math.max(Date.now() + (door()?.aheadMs ?? 0), Date.parse(door()?.now ?? "") || 0);
-
-/**
- * Returns whether a ticket was used today. An add-on, which has no days, counts only once.
- * @param {import("./gate-store.js").Ticket} [ticket]
- */
-const isUsed = (ticket) => ticket?.admittedAt && (ticket.days?.length === 0 || dayNumber(Date.parse(ticket.admittedAt)) >= dayNumber(nowMs()));
+const linkEnd = () => (connection.isReplaced ? t("door-this-link-was-replaced") : t("door-this-link-was-revoked"));
 
 /** Returns the tone and the words of the status line. */
 function status() {
   const waiting = unsent().length;
   const queue = waiting > 0 ? ` ${t("door-count-scans-not-uploaded", { count: waiting })}` : "";
   const loaded = { count: list.tickets.size, clock: clock(list.loadedMs + nowMs() - Date.now()) };
-  if (connection.isRevoked) return ["bad", `${REVOKED.heading}.${queue}`];
+  if (connection.isRevoked) return ["bad", `${linkEnd()}.${queue}`];
   if (!connection.isOnline) return ["wait", list.loadedMs ? t("door-no-network-checking-against", loaded) + queue : t("door-no-network-no-list")];
   if (!isSecureContext) return ["off", t("door-page-needs-network-working")];
   if (!canWorkOffline) return ["wait", t("door-page-needs-network-browser")];
@@ -53,24 +48,12 @@ function status() {
 /** Shows the count, with this gate's scans that are not uploaded, and the status line. */
 function render() {
   const known = door();
-  const pending = unsent().reduce((sum, entry) => sum + (entry.action.scannedAt ? 1 : -1), 0);
+  const pending = unsent().filter((entry) => !entry.isWithdrawal).reduce((sum, entry) => sum + (entry.action.scannedAt ? 1 : -1), 0);
   for (const count of known ? document.querySelectorAll(".gate-count") : []) {
     count.textContent = t("door-admitted-of-expected-in", { admitted: Math.max(0, (known?.admitted ?? 0) + pending), expected: known?.expected ?? 0 });
   }
   const [tone, textContent] = status();
   Object.assign(element("gate-status"), { className: `box ${tone}`, textContent, hidden: false });
-}
-
-/**
- * Replaces a part of the page with that of a newer copy.
- * @param {string} id
- * @param {string | undefined} html
- */
-function replace(id, html) {
-  const part = html && new DOMParser().parseFromString(html, "text/html").getElementById(id);
-  if (!part) return;
-  element(id).replaceChildren(...part.childNodes);
-  Object.assign(element(id).dataset, part.dataset);
 }
 
 /** The last round of requests. They run one after the other, so that the journal keeps its order. */
@@ -79,7 +62,7 @@ let syncing = Promise.resolve();
 /** Uploads the journal, and reads the counts and any new conflicts. */
 function sync() {
   const round = async () => {
-    await upload((explanation) => show({ tone: "bad", heading: t("not-undone"), explanation: rejection(explanation) }));
+    await upload((ticketId, message) => show({ tone: "bad", heading: t("not-undone"), explanation: rejection(message), ticket: listed(ticketId) }));
     await readDoor();
     const isCurrent = String(door()?.conflicts ?? 0) === element("gate-conflicts").dataset.count;
     if (connection.isOnline && !isCurrent) replace("gate-conflicts", await fetchPage());
@@ -98,6 +81,8 @@ function sync() {
 function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
   const [known, ticket] = [door(), listed(ticketId)];
   if (known?.cancelled) return { admitted: false, reason: "cancelled" };
+  const reason = voidReason({ ticketId, orderId, issue });
+  if (reason) return { admitted: false, reason, ticket: ticket?.orderId === orderId ? ticket : undefined };
   if (!known || ticket?.orderId !== orderId || ticket.issue < issue) {
     const explanation = t("door-another-event-no-longer");
     return { tone: "bad", heading: t("door-not-on-the-list"), explanation };
@@ -107,7 +92,7 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
   const isAmongDays = !ticket.days?.length || ticket.days.includes(dayNumber(nowMs()));
   const isToday = isAmongDays && Date.parse(known.admitsFrom) <= nowMs() && nowMs() <= Date.parse(known.admitsUntil);
   if (!isToday && !anyDay) return { admitted: false, reason: "other_day", ticket, startsAt: known.startsAt };
-  record({ scanId, ticketId, orderId, issue, scannedAt: new Date(nowMs()).toISOString() });
+  recordScan({ scanId, ticketId, orderId, issue, scannedAt: new Date(nowMs()).toISOString() });
   return { admitted: true, ticket };
 }
 
@@ -123,6 +108,16 @@ async function importedTicket(text) {
 }
 
 /**
+ * Keeps the ledger's result of a scan, so that the gate does not contradict it offline.
+ * @param {Result & { admittedCount: number, expectedCount: number }} result
+ */
+function rememberResult({ reason = "", ticket, admittedCount, expectedCount }) {
+  if (ticket && !OF_THE_SCAN.includes(reason)) remember([OF_VALID_CODES.includes(reason) ? ticket : { ...ticket, reason }]);
+  const known = door();
+  if (known) saveDoor({ ...known, admitted: admittedCount, expected: expectedCount, cancelled: known.cancelled || reason === "cancelled" });
+}
+
+/**
  * Returns the result of a scan, or the screen that says why there is none.
  * @param {Shown} shown
  * @param {string} scanId
@@ -133,20 +128,16 @@ async function decide(shown, scanId, anyDay) {
   const vouched = "code" in shown ? await importedTicket(shown.code) : shown;
   const code = vouched ? { ...vouched, isSigned: async () => true, names: undefined } : readCode("code" in shown ? shown.code : "");
   // The ledger does not know a queued scan yet, and would admit its ticket again.
-  const isQueued = unsent().some((entry) => entry.action.ticketId === code?.ticketId);
-  if (!list.loadedMs || (connection.isOnline && !isQueued)) {
+  if (!list.loadedMs || (connection.isOnline && !isQueued(code?.ticketId))) {
     const response = await request("scans", { ...shown, scanId, anyDay }, SCAN_TIMEOUT_MS);
     if (response && !response.ok) return { tone: "bad", heading: t("not-checked"), explanation: rejection(response.body.errors[0].message) };
     if (response) {
-      const { ticketId, admittedAt, orderId, issue } = response.body.ticket ?? {};
-      if (response.body.admitted && canWorkOffline) record({ scanId, ticketId, orderId, issue, scannedAt: admittedAt }, Date.now());
-      const known = door();
-      if (known) saveDoor({ ...known, admitted: response.body.admittedCount, expected: response.body.expectedCount });
+      rememberResult(response.body);
       return response.body;
     }
   }
   const known = door();
-  if (connection.isRevoked) return REVOKED;
+  if (connection.isRevoked) return { tone: "bad", heading: linkEnd(), explanation: t("door-ask-organiser-new-one") };
   if (!known || !list.loadedMs) return { heading: t("no-response"), explanation: t("door-scan-ticket-again-will") };
   if (!code) return { admitted: false, reason: "malformed" };
   if (await code.isSigned(known)) return admitOffline(code, scanId, anyDay);
@@ -201,43 +192,11 @@ function enqueue({ shown, anyDay }) {
  * @param {string} [scanId]
  */
 function undo(ticketId, scanId) {
-  record({ ticketId, scanId });
+  recordUndo(ticketId, scanId);
   element("gate-guests").replaceChildren();
   show({ heading: t("undone"), explanation: t("door-ticket-can-scanned-again"), ticket: listed(ticketId) });
   render();
   sync();
-}
-
-/**
- * Returns the words of a name, without case and accents.
- * @param {string} text
- */
-const nameWords = (text) => text.normalize("NFKD").replace(/[\p{M}'’]/gu, "").toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
-
-/**
- * Looks up guests. The list has no addresses, so without a network it finds only names and order numbers.
- * @param {string} search
- */
-async function lookUp(search) {
-  const html = connection.isOnline ? await fetchPage(`?q=${encodeURIComponent(search)}`) : undefined;
-  if (html) return replace("gate-guests", html);
-  const number = search.trim().replace(/^#?0*/, "").toUpperCase();
-  const wanted = nameWords(search);
-  /** @param {string[]} words */
-  const isNamed = (words) => wanted.length > 0 && wanted.every((start) => words.some((word) => word.startsWith(start)));
-  const tickets = [...list.tickets.values()].filter((ticket) => ticket.orderNumber.replace(/^0*/, "") === number || isNamed(nameWords(ticket.name ?? "")));
-  const rows = tickets.slice(0, FOUND_MAX).map((ticket) => {
-    const { ticketId, orderId, issue } = ticket;
-    const action = isUsed(listed(ticketId)) ? t("already-in") : t("let-in");
-    const textContent = `${action}: ${[ticket.name, place(ticket), namedDays(ticket), price(ticket)].filter(Boolean).join(" · ")}`;
-    const button = Object.assign(document.createElement("button"), { className: "button plain wide", textContent });
-    button.addEventListener("click", () => enqueue({ shown: { ticketId, orderId, issue } }));
-    const row = document.createElement("p");
-    row.append(button);
-    return row;
-  });
-  const more = tickets.length > FOUND_MAX ? t("door-there-more-type-more") : "";
-  element("gate-guests").replaceChildren(...rows, rows.length > 0 ? more : t("door-nobody-found-without-network"));
 }
 
 /** @param {SubmitEvent} event */
@@ -245,7 +204,7 @@ function submit(event) {
   event.preventDefault();
   const form = /** @type {HTMLFormElement} */ (event.target);
   const { code, q, ticketId, orderId, issue, scanId, anyDay } = /** @type {Record<string, string>} */ (Object.fromEntries(new FormData(form)));
-  if (form.method === "get") return lookUp(q);
+  if (form.method === "get") return lookUp(q, (shown) => enqueue({ shown }));
   form.reset();
   if (form.action.endsWith("/undo")) return undo(ticketId, scanId);
   enqueue({ shown: ticketId ? { ticketId, orderId, issue: Number(issue) } : { code }, anyDay: Boolean(anyDay) });
@@ -294,6 +253,7 @@ addEventListener("offline", () => {
   connection.isOnline = false;
   render();
 });
+followScanner(/** @type {HTMLInputElement} */ (element("code")));
 cameraButton.addEventListener("click", startCamera);
 cameraButton.hidden = !hasCamera();
 resumeCamera();

@@ -1,6 +1,7 @@
-// The camera of "Check a ticket". It sends each code like a typed one, and starts again on the page of the response.
+// The scanner and the camera of "Check a ticket". The camera sends each code like a typed one, and starts again on the page of the response.
 
 import { hasCamera, readCodes } from "./camera.js";
+import { followScanner } from "./gate-scanner.js";
 
 /** The camera starts by itself for this long after the last ticket, in milliseconds. */
 const RESTART_MS = 600_000;
@@ -27,6 +28,7 @@ async function scan(button, inView) {
   button.removeAttribute("hidden");
 }
 
+followScanner(/** @type {HTMLInputElement} */ (document.getElementById("ticket-token")));
 const button = document.querySelector("[data-scan]");
 if (button && hasCamera()) {
   button.removeAttribute("hidden");

@@ -37,6 +37,8 @@ pub struct Problem {
     /// With status 503. `true`: the request was executed, but its result cannot be read yet, so do not retry it.
     /// `false`: nothing was done. Absent: the outcome is unknown.
     done: Option<bool>,
+    /// With `gate_revoked`: the link was replaced, so it can still upload its scans.
+    replaced: Option<bool>,
     /// The limit that was reached.
     max: Option<u64>,
     /// The name of the rate limit.

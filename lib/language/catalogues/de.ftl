@@ -228,6 +228,11 @@ further-back = Weiter hinten
 previous-sections = Vorherige Blöcke
 more-sections = Weitere Blöcke
 all-sections = Alle Blöcke
+event-choose-at-most-count-seats =
+    { $count ->
+        [one] Sie können nur { $count } Platz wählen. Wählen Sie ihn ab, um einen anderen zu wählen.
+       *[other] Sie können höchstens { $count } Plätze wählen. Wählen Sie einen ab, um einen anderen zu wählen.
+    }
 event-only-single-seats-left = Nur noch Einzelplätze
 event-at-most-count-seats = Höchstens { $count } Plätze nebeneinander
 event-only-count-left = Nur noch { $count }
@@ -1241,6 +1246,7 @@ door-nobody-found-not-every = Niemand gefunden. Nicht jede Bestellung hat einen 
 last-scan = Letzter Scan:
 next = Weiter
 door-this-link-was-revoked = Dieser Link wurde widerrufen
+door-this-link-was-replaced = Dieser Link wurde ersetzt
 door-link-was-replaced = Mit einem ersetzten Link gescannt
 door-admits-nobody-any-more = Er lässt niemanden mehr ein. Bitten Sie den Veranstalter um einen neuen.
 door-count-conflicts-offline-scans =

@@ -225,6 +225,11 @@ further-back = Further back
 previous-sections = Previous sections
 more-sections = More sections
 all-sections = All sections
+event-choose-at-most-count-seats =
+    { $count ->
+        [one] You can choose only { $count } seat. Untick it to choose another.
+       *[other] You can choose at most { $count } seats. Untick one to choose another.
+    }
 event-only-single-seats-left = Only single seats are left
 event-at-most-count-seats = At most { $count } seats together
 event-only-count-left = Only { $count } left
@@ -1234,6 +1239,7 @@ door-nobody-found-not-every = Nobody found. Not every order has a name: try the 
 last-scan = Last scan:
 next = Next
 door-this-link-was-revoked = This link was revoked
+door-this-link-was-replaced = This link was replaced
 door-link-was-replaced = Scanned with a replaced link
 door-admits-nobody-any-more = It admits nobody any more. Ask the organiser for a new one.
 door-count-conflicts-offline-scans =

@@ -228,6 +228,11 @@ further-back = Más atrás
 previous-sections = Sectores anteriores
 more-sections = Más sectores
 all-sections = Todos los sectores
+event-choose-at-most-count-seats =
+    { $count ->
+        [one] Solo puedes elegir { $count } asiento. Desmárcalo para elegir otro.
+       *[other] Puedes elegir como máximo { $count } asientos. Desmarca uno para elegir otro.
+    }
 event-only-single-seats-left = Solo quedan asientos sueltos
 event-at-most-count-seats = Como máximo { $count } asientos juntos
 event-only-count-left =
@@ -1245,6 +1250,7 @@ door-nobody-found-not-every = Sin resultados. No todos los pedidos tienen nombre
 last-scan = Última lectura:
 next = Siguiente
 door-this-link-was-revoked = Este enlace se ha revocado
+door-this-link-was-replaced = Este enlace se ha sustituido
 door-link-was-replaced = Leída con un enlace sustituido
 door-admits-nobody-any-more = Ya no da acceso a nadie. Pide otro al organizador.
 door-count-conflicts-offline-scans =

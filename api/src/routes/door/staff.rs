@@ -94,7 +94,7 @@ impl Credentials {
         let seen = match self {
             Credentials::Token(token) => {
                 let show = path_id(show, "id")?;
-                app.read(Consistency::Linearizable, |state| at_gate(state, show, &token, passes_replaced)).await?
+                app.read(Consistency::Linearizable, |state| at_gate(state, show, &token)).await?
             }
             Credentials::Session(caller) => {
                 let caller = caller?;
@@ -102,7 +102,12 @@ impl Credentials {
                 app.read(Consistency::Linearizable, |state| signed_in(state, show, &caller)).await?
             }
         };
-        seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))
+        let staff = seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))?;
+        if !passes_replaced && staff.gate.as_ref().is_some_and(|(_, gate)| gate.revoked_ms.is_some()) {
+            let replaced = ApiError::forbidden("gate_revoked", "This gate's link was replaced");
+            return Err(replaced.member("replaced", &true).log_index(seen.index));
+        }
+        Ok(staff)
     }
 }
 
@@ -115,17 +120,13 @@ fn signed_in(state: &Ledger, show: ShowId, caller: &Caller) -> Result<Result<Sta
     Ok(show.map(|show| Staff { door, show, gate: None, actor: caller.actor(), finds_orders, sees_codes }))
 }
 
-fn at_gate(
-    state: &Ledger,
-    show: ShowId,
-    text: &str,
-    passes_replaced: bool,
-) -> Result<Result<Staff, Refusal>, StoreError> {
+/// Passes a replaced link too.
+fn at_gate(state: &Ledger, show: ShowId, text: &str) -> Result<Result<Staff, Refusal>, StoreError> {
     let found = gate_token::find(state, text)?.filter(|(_, gate)| gate.door.show == show);
     let (Some((id, gate)), Some(show)) = (found, query::show(state, show)?) else {
         return Ok(Err(Refusal::GateNotFound));
     };
-    if !query::gate_uploads(state, &gate)? || gate.revoked_ms.is_some() && !passes_replaced {
+    if !query::gate_uploads(state, &gate)? {
         return Ok(Err(Refusal::GateRevoked));
     }
     Ok(Ok(Staff {

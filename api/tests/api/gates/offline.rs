@@ -64,6 +64,7 @@ async fn a_replaced_link_reads_nothing_and_uploads_its_scans() {
         rejected(&old.get(route).await, 403, "gate_revoked", None);
     }
     rejected(&old.post("scans", json!({"code": tickets[0]["code"], "scanId": "1"})).await, 403, "gate_revoked", None);
+    assert_eq!(old.get("door").await.body["replaced"], true);
     let uploaded = old.post("scans/offline", json!({"scans": [recent, scan(&rows[1], "b", 10)]})).await.is(200);
     assert_eq!(uploaded.body, json!([{}, {"conflict": "gate_replaced"}]));
     old.post("scans/undo", json!({"ticketId": rows[0]["ticketId"], "scanId": "a"})).await.is(204);

@@ -20,13 +20,15 @@ macro_rules! files {
     };
 }
 
-const FILES: [(&str, &str); 12] = files![
+const FILES: [(&str, &str); 14] = files![
     "door.css",
     "verify.js",
     "gate.js",
     "gate-closed.js",
     "gate-codes.js",
+    "gate-lookup.js",
     "gate-result.js",
+    "gate-scanner.js",
     "gate-store.js",
     "gate-sync.js",
     "camera.js",

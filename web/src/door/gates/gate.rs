@@ -43,6 +43,7 @@ struct GatePage {
 struct ClosedPage {
     chrome: Chrome,
     path: String,
+    heading: &'static str,
 }
 
 /// A request for a gate's page.
@@ -90,10 +91,12 @@ impl Staff {
     ) -> Result<Response, PageError> {
         let mut shown = match self.page().await {
             Err(error) if error.code() == "gate_revoked" => {
-                return page(
-                    StatusCode::FORBIDDEN,
-                    &ClosedPage { chrome: Chrome::new(&self.visit, ""), path: self.path.clone() },
-                );
+                let heading = match error.member_as("replaced") {
+                    Some(true) => t!("door-this-link-was-replaced"),
+                    _ => t!("door-this-link-was-revoked"),
+                };
+                let closed = ClosedPage { chrome: Chrome::new(&self.visit, ""), path: self.path.clone(), heading };
+                return page(StatusCode::FORBIDDEN, &closed);
             }
             read => read?,
         };

@@ -11,7 +11,7 @@ use super::{Storefront, sign_in};
 use crate::support::TestDir;
 use crate::support::browser::{Browser, Device};
 
-const FAN: &str = "anna.schmidt@shop.example";
+pub const FAN: &str = "anna.schmidt@shop.example";
 pub const READY: &str = "Works offline too";
 const ESCAPE: &str = "\u{e00c}";
 /// Records each result as it appears: its heading, its colour, whether it fills the screen, and the tones so far.
@@ -31,13 +31,18 @@ const RECORD_RESULTS: &str = "window.results = []; let tones = 0; \
 impl Storefront {
     /// Publishes a show that starts in an hour, and lets a fan take free seats. Returns its id and their tickets.
     pub async fn show_tonight(&self, seats: u32) -> (String, Vec<Value>) {
+        self.show_in(1, seats).await
+    }
+
+    /// Like [`Storefront::show_tonight`], for a show that starts in so many hours.
+    pub async fn show_in(&self, hours: u64, seats: u32) -> (String, Vec<Value>) {
         let post = async |path: String, body: Value, by: &Account| {
             let reply = self.client.send(ApiRequest::post(path, body).by(by)).await.expect("a response");
             assert!((200..300).contains(&reply.status), "{}", reply.body);
             reply.body
         };
         let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).expect("a clock after 1970");
-        let starts = rfc3339(now.as_millis() as u64 + 3_600_000);
+        let starts = rfc3339(now.as_millis() as u64 + hours * 3_600_000);
         let show = json!({
             "name": "Winter Gala", "venue": "Old Vic, London", "timeZone": "Europe/London", "startsAt": starts, "currency": "GBP",
         });

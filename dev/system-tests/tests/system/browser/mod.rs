@@ -22,6 +22,7 @@ mod proxy;
 mod races;
 mod refunds;
 mod room;
+mod scanners;
 mod screens;
 mod selling;
 mod shows;
