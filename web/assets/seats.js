@@ -1,6 +1,7 @@
 // The seats of a map: they are live, and the focus moves among them by arrow keys.
 //
-//   #seat-lost               reports a ticked seat that was taken
+//   #seat-lost               reports a ticked seat that was taken, or one too many
+//   [data-most=N]            a map on which at most so many seats can be ticked, with those of other pages
 //   input[name=seat]         a seat, inside [data-section], [data-row], [data-minor] and [data-category]
 //     [data-label]           one that was ticked on another page; [data-off]: one that is not on sale to this visitor
 //   [data-free=URL]          seats whose state is polled; data-plan identifies them
@@ -61,6 +62,26 @@ function moveBetweenSeats(event) {
   keepTabStop();
 }
 
+/** @param {string} textContent Empty hides the last report. */
+function reportSeats(textContent) {
+  const box = document.getElementById("seat-lost");
+  Object.assign(box ?? {}, { textContent, hidden: !textContent });
+  box?.scrollIntoView({ block: "nearest" });
+}
+
+/**
+ * Rejects the tick of one seat too many. The next accepted change ends the report.
+ * @param {MouseEvent} event
+ */
+function limitSeats(event) {
+  const seat = /** @type {HTMLInputElement} */ (event.target);
+  if (seat.name !== "seat" || event.defaultPrevented) return;
+  const count = Number(document.querySelector("[data-most]")?.getAttribute("data-most") ?? Infinity);
+  const isTooMany = seat.checked && seatInputs(":checked").length > count;
+  if (isTooMany) event.preventDefault();
+  reportSeats(isTooMany ? t("event-choose-at-most-count-seats", { count }) : "");
+}
+
 /**
  * Shows which seats are free.
  * @param {string} free `1` or `0` for each seat.
@@ -73,9 +94,7 @@ function showFreeSeats(free) {
   for (const [at, seat] of seats.entries()) seat.disabled = free[at] === "0" || "off" in seat.dataset;
   for (const seat of lost) seat.checked = false;
   if (!lost.length) return keepTabStop();
-  const textContent = t("event-another-buyer-just-taken", { seats: lost.map(seatName).reduce((first, next) => t("event-first-and-next", { first, next })) });
-  Object.assign(document.getElementById("seat-lost") ?? {}, { textContent, hidden: false });
-  document.getElementById("seat-lost")?.scrollIntoView({ block: "nearest" });
+  reportSeats(t("event-another-buyer-just-taken", { seats: lost.map(seatName).reduce((first, next) => t("event-first-and-next", { first, next })) }));
   lost[0].form?.dispatchEvent(new Event("change", { bubbles: true }));
 }
 
@@ -102,5 +121,6 @@ function pollSeats(delayMs) {
 /** Begins to follow the seats. */
 export function startSeats() {
   document.addEventListener("keydown", moveBetweenSeats);
+  document.addEventListener("click", limitSeats);
   if (document.querySelector("[data-free]")) pollSeats(POLL_MS);
 }

@@ -43,25 +43,61 @@ function zoomMap(map, factor, point) {
 const zoomToSeats = (map, point) => map.matches(".far") && zoomMap(map, 1 / scaleOf(map), point);
 
 /**
- * Moves each row's name that has left the view to the left edge, over the first of its seats that is visible.
+ * Repeats the rows' names in a margin at the left edge once they have left the view. Seats scroll behind that margin.
  * @param {Element} map
  */
 function keepRowNames(map) {
-  const left = (map.getBoundingClientRect().x - drawingOf(map).getBoundingClientRect().x) / scaleOf(map) + drawingOf(map).viewBox.baseVal.x + 12;
-  const cornerOf = (/** @type {Element} */ seat) => /** @type {SVGGElement} */ (seat).transform.baseVal[0].matrix;
-  for (const row of map.querySelectorAll("[data-row]")) {
-    const [name] = [...row.querySelectorAll(".row-name")].sort((one, other) => Number(one.getAttribute("x")) - Number(other.getAttribute("x")));
-    if (!name) continue;
-    const [x, y] = ["x", "y"].map((axis) => Number(name.getAttribute(axis)));
-    const seat = x < left && [...row.querySelectorAll(".place-mark")].map(cornerOf).find((corner) => corner.e + 36 > left);
-    if (!seat) {
-      name.removeAttribute("transform");
-      continue;
-    }
-    name.setAttribute("transform", `translate(${left - x} ${seat.f + 23 - y})`);
-    // SVG paints the last element on top.
-    if (row.lastChild !== name) row.append(name);
-  }
+  const drawing = drawingOf(map);
+  const { x: origin, height } = drawing.viewBox.baseVal;
+  const left = (map.getBoundingClientRect().x - drawing.getBoundingClientRect().x) / scaleOf(map) + origin;
+  const rows = [...map.querySelectorAll("[data-row]")].flatMap((row) => {
+    const names = [.../** @type {NodeListOf<SVGTextElement>} */ (row.querySelectorAll(".row-name"))];
+    return names.length && names[0].textContent ? [{ row, name: names[0], x: Math.min(...names.map((name) => Number(name.getAttribute("x")))) }] : [];
+  });
+  if (!rows.length || !Number.isFinite(left)) return;
+  const width = Math.max(...rows.map(({ name }) => name.getComputedTextLength())) + 12;
+  const cornerOf = (/** @type {Element} */ part) => /** @type {SVGGElement} */ (part).transform.baseVal[0].matrix;
+  const names = rows.filter(({ x }) => x < left + width).flatMap(({ row, name }) => {
+    const seats = [...row.querySelectorAll(".place-mark")].map(cornerOf).sort((one, other) => one.e - other.e);
+    const seat = seats.find((corner) => corner.e + 36 > left + width);
+    return seat ? [svgElement("text", { x: width / 2, y: cornerOf(row).f + seat.f + 23 }, name.textContent ?? "")] : [];
+  });
+  // The ground stays the same element, because a pinch that began on it would end with it.
+  const margin = drawing.querySelector(".row-margin") ?? drawing.appendChild(svgElement("g", { class: "row-margin", "aria-hidden": "true" }, svgElement("rect", { x: -1, height })));
+  for (const name of margin.querySelectorAll("text")) name.remove();
+  const isNeeded = names.length > 0 && rows.some(({ x }) => x < left + 4);
+  margin.setAttribute("transform", `translate(${left} 0)`);
+  margin.firstElementChild?.setAttribute("width", String(isNeeded ? width + 1 : 0));
+  if (isNeeded) margin.append(...names);
+}
+
+/**
+ * @param {string} tag
+ * @param {Record<string, string | number>} attributes
+ * @param {(Node | string)[]} children
+ */
+function svgElement(tag, attributes, ...children) {
+  const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
+  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, String(value));
+  element.append(...children);
+  return element;
+}
+
+/**
+ * Keeps the map where it is when a tick changes the page above it. Safari has no scroll anchoring, which would do that.
+ * @param {Element} map
+ */
+function anchorMap(map) {
+  let top = Number.NaN;
+  const measure = () => {
+    top = map.getBoundingClientRect().top;
+  };
+  // At the click, the seat is ticked already.
+  for (const type of ["pointerup", "keyup"]) map.addEventListener(type, measure);
+  map.addEventListener("input", () => {
+    scrollBy({ top: map.getBoundingClientRect().top - top || 0, behavior: "instant" });
+    top = Number.NaN;
+  });
 }
 
 /** @param {HTMLElement} map */
@@ -113,6 +149,7 @@ export function fitMaps() {
   for (const map of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".map-scroll:not(.zooms)"))) {
     map.classList.add("zooms");
     followGestures(map);
+    anchorMap(map);
     zoomMap(map, 0);
     const ticked = map.querySelector(":checked");
     if (ticked && zoomToSeats(map)) ticked.scrollIntoView({ block: "nearest", inline: "center" });

@@ -71,6 +71,8 @@ pub struct SeatMap {
     is_live: bool,
     /// Seats can be ticked.
     pub is_open: bool,
+    /// The most seats that a buyer can tick. `None` for staff, and in an open show.
+    seats_max: Option<usize>,
     /// The ids of the tickets that are ticked.
     pub ticked: Vec<String>,
     elsewhere: Vec<SeatElsewhere>,
@@ -106,6 +108,7 @@ impl SeatMap {
             is_large: seats > WHOLE_SEATS_MAX,
             is_live: !show.is_draft(),
             is_open: show.closed.is_none(),
+            seats_max: show.tickets_per_buyer_max,
             drawn: Some(visit.pages.cache::<DrawnSeats>()),
             ..map
         })
@@ -180,6 +183,7 @@ impl SeatMap {
             is_large: false,
             is_live: false,
             is_open: false,
+            seats_max: None,
             ticked: Vec::new(),
             elsewhere: Vec::new(),
             is_preview: false,

@@ -24,6 +24,7 @@ mod refunds;
 mod room;
 mod scanners;
 mod screens;
+mod seat_map;
 mod selling;
 mod shows;
 mod taps;

@@ -195,8 +195,10 @@ async fn a_drag_ticks_no_seat_and_the_names_of_rows_stay_in_view() {
     }
     assert!(!browser.has("[name=seat]:checked").await);
     let has_name = "const map = document.querySelector('.map-scroll').getBoundingClientRect(); \
-                    return [...document.querySelectorAll('[data-row=B] .row-name')] \
-                    .map((name) => name.getBoundingClientRect()).some((name) => name.left >= map.left && name.right <= map.right)";
+                    const name = [...document.querySelectorAll('.row-margin text')].find((it) => it.textContent === 'B'); \
+                    const { left, right, y } = name?.getBoundingClientRect() ?? {}; \
+                    const isOnMargin = (x) => document.elementFromPoint(x, y + 5).matches('.row-margin rect'); \
+                    return left >= map.left && isOnMargin(left) && isOnMargin(right)";
     browser.wait_for_script(has_name).await;
     browser.close().await;
 }
