@@ -108,23 +108,26 @@ pub async fn connect_payout_account(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let country = fields::text(body.parse_known::<AccountBody>()?.country).map(|text| text.trim().to_uppercase());
-    let country = country.filter(|code| code.len() == 2 && code.bytes().all(|byte| byte.is_ascii_uppercase()));
+    let country = country.filter(|code| rust_iso3166::from_alpha2(code).is_some());
     let country = country.ok_or_else(|| {
         ApiError::bad_field("country", "invalid", "Use the two letters of a country, such as DE or GB")
     })?;
     let command = Command::ConnectPayoutAccount { country, tagged: Default::default() };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let seen = after_task(&app, caller.signed_in.user, done.index).await?;
-    let (code, message) = match seen.value.link {
+    let error = match seen.value.link {
         Some(Ok(Secret(url))) => {
             return Ok(marked(json(StatusCode::OK, &PayoutLinkView { url }, seen.index), done.replayed));
         }
-        Some(Err(reason)) if reason.starts_with("cross_border") => (
+        Some(Err(reason)) if reason.starts_with("cross_border") => FieldError::on(
+            "country",
             "payout_account_refused",
-            "This shop cannot transfer to that country. Ask its operator to pay you by hand".into(),
+            "This shop cannot transfer to that country. Ask its operator to pay you by hand",
         ),
-        Some(Err(reason)) => ("payout_account_refused", format!("The payment provider gave no link: {reason}")),
-        None => ("payout_account_pending", "The payment provider has not responded yet; try again".into()),
+        Some(Err(reason)) => {
+            FieldError::new("payout_account_refused", format!("The payment provider gave no link: {reason}"))
+        }
+        None => FieldError::new("payout_account_pending", "The payment provider has not responded yet; try again"),
     };
-    Err(ApiError::new(StatusCode::CONFLICT, vec![FieldError::new(code, message)]).log_index(seen.index))
+    Err(ApiError::new(StatusCode::CONFLICT, vec![error]).log_index(seen.index))
 }

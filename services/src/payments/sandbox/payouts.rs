@@ -1,4 +1,4 @@
-//! The sandbox's payouts. Every account is ready at once. Ids follow from the requests, so a sandbox that has just
+//! The sandbox's payouts. An account in any country is ready at once. Ids follow from the requests, so a sandbox that has just
 //! started repeats them.
 
 use std::collections::BTreeMap;
@@ -33,8 +33,12 @@ impl PayoutProvider for SandboxPayouts {
         &'a self,
         key: &'a str,
         _email: &'a str,
-        _country: &'a str,
+        country: &'a str,
     ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        // Stripe takes a code of ISO 3166-1: https://docs.stripe.com/error-codes#country-code-invalid
+        if rust_iso3166::from_alpha2(&country.to_ascii_uppercase()).is_none() {
+            return ready(Err(ProviderError::Fault("country_code_invalid".into())));
+        }
         ready(Ok(format!("acct_sandbox_{:016x}", xxh3_64(key.as_bytes()))))
     }
 

@@ -23,9 +23,10 @@ pub(super) fn routes() -> Router<Arc<Sandbox>> {
         .route("/v1/transfers", post(transfer).get(transfers))
 }
 
-async fn create_account(State(sandbox): State<Arc<Sandbox>>, headers: HeaderMap) -> Reply {
+async fn create_account(State(sandbox): State<Arc<Sandbox>>, headers: HeaderMap, Json(body): Json<Value>) -> Reply {
     signed_in(&headers)?;
-    Ok(Json(json!({ "id": sandbox.payouts.create_account(key_of(&headers), "", "").await? })))
+    let country = body["identity"]["country"].as_str().ok_or_else(|| invalid("identity_country_required"))?;
+    Ok(Json(json!({ "id": sandbox.payouts.create_account(key_of(&headers), "", country).await? })))
 }
 
 async fn account(headers: HeaderMap) -> Reply {

@@ -17,7 +17,8 @@ use holdfast_ledger::id::Id;
 use holdfast_ledger::money::Currency;
 use holdfast_services::client::{OverHttp, Signed, Timeouts};
 use holdfast_services::payments::account::AccountWatch;
-use holdfast_services::payments::provider::{Charge, Dispute, PaymentProvider};
+use holdfast_services::payments::payout_provider::PayoutProvider;
+use holdfast_services::payments::provider::{Charge, Dispute, PaymentProvider, ProviderError};
 use holdfast_services::payments::reconcile::{Kind, ReconcileError, reconcile};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
@@ -159,6 +160,17 @@ async fn the_response_at_the_bank_ends_the_payment_and_leads_to_its_return_url()
         assert_eq!(answered.headers()["location"], back.unwrap_or(&order_page));
         let settled = buyer.settled(&payment, end).await;
         assert!(settled["nextAction"].is_null(), "{settled}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_sandbox_rejects_an_account_in_a_country_that_does_not_exist() {
+    let url = serve(sandbox_server::routes(Arc::default())).await;
+    let stripe = Stripe::new(&url, "sk_test_1").unwrap();
+    let create = async |country| stripe.create_account(country, "ann@example.com", country).await;
+    assert!(create("GB").await.is_ok());
+    for country in ["ZZ", "UK"] {
+        assert_eq!(create(country).await, Err(ProviderError::Fault("country_code_invalid".into())));
     }
 }
 

@@ -16,6 +16,7 @@ mod festival;
 pub mod gates;
 mod moving_in;
 mod office_jobs;
+mod payouts;
 mod prices;
 mod productions;
 mod proxy;
