@@ -12,7 +12,7 @@ use super::PASSWORD;
 use super::productions::DevServer;
 use super::sign_in;
 use super::taps::{SCREENS, Taps, choose};
-use crate::support::browser::{Browser, Driver};
+use crate::support::browser::{Browser, Device, Driver};
 use crate::support::{TestDir, program, text, until};
 
 const HOLDER: &str = "Schachfreunde Köln e.V.";
@@ -62,6 +62,21 @@ fn scanned(pdf: &[u8], dir: &Path) -> String {
         node.args(["--input-type=module", "-e", script, decoder]).current_dir(dir).output().expect("Node.js runs");
     assert!(read.status.success(), "{}", text(&read.stderr));
     text(&read.stdout)
+}
+
+/// Returns the text of the code on an order's page, which the library `qr` reads from a screenshot.
+async fn scanned_on_page(browser: &Browser) -> Value {
+    let picture = browser.css("#account .qr").await.screenshot().await.expect("a picture");
+    let script = format!(
+        "const image = Object.assign(new Image(), {{ src: 'data:image/png;base64,{}' }}); \
+         return Promise.all([import('/assets/door/any/vendor/qr/decode.js'), image.decode()]).then(([{{ decodeQR }}]) => {{ \
+           const context = new OffscreenCanvas(image.width, image.height).getContext('2d'); \
+           context.drawImage(image, 0, 0); \
+           return decodeQR(context.getImageData(0, 0, image.width, image.height), {{ timeLimit: 60000 }}); \
+         }})",
+        base64::prelude::BASE64_STANDARD.encode(picture)
+    );
+    browser.run(&script).await
 }
 
 async fn assert_accessible(browser: &Browser) {
@@ -123,6 +138,10 @@ async fn a_firm_orders_and_gets_its_tickets_once_staff_have_found_its_transfer()
     let printed = printed.as_str().expect("the reference");
     let elements = ["BCD", "002", "1", "SCT", "", HOLDER, IBAN, "EUR61.5", "", &printed.replace(' ', "")];
     assert_eq!(Vec::from_iter(scanned(&pdf, dir.path()).split('\n')), elements);
+    for dark in [true, false] {
+        firm.pretend(Device { dark, ..SCREENS[0] }).await;
+        assert_eq!(scanned_on_page(&firm).await, elements.join("\n"), "dark: {dark}");
+    }
 
     let mut taps = Taps::from_page(&office, "/sell/bank-transfers").await;
     taps.fill("Line of the bank statement", &format!("SEPA-GUTSCHRIFT L. ENGINES SVWZ+{printed}EREF+NOTPROVIDED"))
