@@ -198,6 +198,8 @@ async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     let form_page = super::routes::form_page(&pages, request.extensions(), uri.path());
     let mut response = next.run(request).await;
     let visit = response.extensions_mut().remove::<Visit>();
+    let known = visit.as_ref().filter(|visit| visit.unsure.is_none());
+    let visitor = known.and_then(|visit| HeaderValue::from_str(visit.viewer.as_ref().map_or("", |it| &it.id)).ok());
     let visit = visit.unwrap_or_else(|| Visit::stranger(&pages, method, &uri, form_page));
     let policy = response.extensions_mut().remove::<Policy>().map(|policy| policy.0);
     let (mut response, error) = take_error(response).await;
@@ -215,6 +217,10 @@ async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("same-origin"));
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.insert("cross-origin-opener-policy", HeaderValue::from_static(opener));
+    // `assets/tickets-worker.js` learns from this that the session of its copies has ended.
+    if let Some(visitor) = visitor {
+        headers.insert("holdfast-visitor", visitor);
+    }
     // A page shows one visitor's current state, so it must not be cached.
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     headers.append(header::VARY, HeaderValue::from_static("accept-language, cookie"));

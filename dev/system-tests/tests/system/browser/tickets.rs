@@ -8,8 +8,9 @@ use holdfast_intake::moment::rfc3339;
 use reqwest::Method;
 use serde_json::json;
 
-use super::Storefront;
+use super::gates::FAN;
 use super::taps::{SCREENS, Taps};
+use super::{PASSWORD, Storefront};
 use crate::support::WAIT;
 
 /// Returns whether the code of the ticket with this number is wholly on the screen.
@@ -59,6 +60,27 @@ async fn the_ticket_is_shown_at_the_door_in_one_tap_without_a_network() {
     browser.press("Sign out").await;
     browser.wait_for("Sign in").await;
     browser.wait_for_script("return caches.keys().then((names) => names.length === 0)").await;
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn saved_tickets_end_with_their_session() {
+    let mut shop = Storefront::open(1).await;
+    let (show, _) = shop.show_tonight(1).await;
+    let browser = shop.signed_in(SCREENS[0], FAN).await;
+    let (ticket, has_copy) = (format!("/my/tickets/{show}"), "return caches.match('/my/tickets').then(Boolean)");
+    browser.go(&ticket).await;
+    browser.wait_for_script("return 'saved' in document.documentElement.dataset").await;
+    browser.go("/account").await;
+    assert_eq!(browser.run(has_copy).await, true, "the session goes on");
+
+    let change = json!({ "password": PASSWORD, "newPassword": "another long password" });
+    shop.ask(ApiRequest::put("/api/users/me/password", change).by(&shop.account(FAN).await), 200).await;
+    browser.go("/").await;
+    assert_eq!(browser.run(has_copy).await, false);
+    shop.cluster.kill(0);
+    browser.run(&format!("location.assign('{ticket}')")).await;
+    browser.wait_for_script("return location.protocol === 'chrome-error:'").await;
     browser.close().await;
 }
 
