@@ -8,11 +8,12 @@
 use std::io;
 
 use holdfast_ledger::next::NEXT;
-use holdfast_ledger::version::{FIRST, Feature, Version, Versions};
+use holdfast_ledger::version::{FIRST, SERVED_MIN, Version, Versions};
 use serde::{Deserialize, Serialize};
 
 use crate::disk::Disk;
 use crate::fault::{Corruption, StorageFault};
+use crate::types::NodeId;
 
 const FILE: &str = "cluster-version";
 
@@ -41,44 +42,13 @@ pub(crate) fn greets_with_applied(version: Version) -> bool {
     NEXT.is_some_and(|next| version >= next.versions.max)
 }
 
-/// Returns whether a peer's build takes a long append in pieces.
-pub(crate) fn takes_append_pieces(peer: Versions) -> bool {
-    Feature::AppendPieces.enabled(peer.max)
-}
-
-/// Returns whether a peer's build can read the rejection of a node that was started twice.
-pub(crate) fn reads_started_twice(peer: Versions) -> bool {
-    Feature::StartedTwiceRejections.enabled(peer.max)
-}
-
-/// Returns whether a peer's build can read the problems and refusals about members that drain, stall or have moved.
-pub(crate) fn reads_weak_members(peer: Versions) -> bool {
-    Feature::WeakMembers.enabled(peer.max)
-}
-
-/// Returns whether a peer's build can read the problems about services, money and the machine.
-pub(crate) fn reads_shop_problems(peer: Versions) -> bool {
-    Feature::ShopProblems.enabled(peer.max)
-}
-
-/// Returns whether a peer's build can read the problems about results, settings and missing spares.
-pub(crate) fn reads_result_problems(peer: Versions) -> bool {
-    Feature::ResultProblems.enabled(peer.max)
-}
-
-/// Returns whether a peer's build reports whether it could lead, and can read the refusal for a voter without the time.
-pub(crate) fn reports_fitness(peer: Versions) -> bool {
-    Feature::FitLeaders.enabled(peer.max)
-}
-
-/// Returns whether a peer's build can read the problems about links and certificates, which came with the fitness.
-pub(crate) fn reads_link_problems(peer: Versions) -> bool {
-    reports_fitness(peer)
-}
-
-/// Returns whether a peer's build can read the problems about lost events, the public certificate and replaced machines.
-pub(crate) fn reads_loss_problems(peer: Versions) -> bool {
-    Feature::LossProblems.enabled(peer.max)
+/// Checks that a peer's build knows the oldest version that is served. The error tells an operator what to do.
+pub(crate) fn check_peer(node_id: NodeId, peer: &Build, own: Versions) -> Result<(), String> {
+    // Tests make old data with builds that act as an old one.
+    if peer.versions.max >= SERVED_MIN.min(own.max) {
+        return Ok(());
+    }
+    Err(format!("node {node_id} runs {}, which does not know version {SERVED_MIN}: upgrade it", peer.name))
 }
 
 /// Returns a fault if the version `found` of `what` is not known.

@@ -136,13 +136,7 @@ const ABSENCES: &[Absence] = &[
         name: "outside the ledger, one file of each crate tests the cluster's version",
         directories: &["raft/src", "events/relay/src", "events/src", "services/src", "api/src", "web/src", "cli/src"],
         words: &["Feature"],
-        except: &[
-            "raft/src/version.rs",
-            "events/relay/src/outbox.rs",
-            "services/src/versions.rs",
-            "api/src/versions.rs",
-            "web/src/ui/versions.rs",
-        ],
+        except: &["services/src/versions.rs", "api/src/versions.rs", "web/src/ui/versions.rs"],
     },
     Absence {
         name: "simulated code spawns no thread and uses no real socket",

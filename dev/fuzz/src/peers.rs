@@ -103,10 +103,10 @@ fn frames() -> Vec<Vec<u8>> {
         request(method::APPEND, &append),
         request(method::VOTE, &format::encode(&zeroed::<VoteMessage>(&start).expect("a vote"))),
         request(method::TRANSFER_LEADER, &format::encode(&zeroed::<TransferMessage>(&start).expect("a transfer"))),
-        request(method::PROPOSE, &batch::encode_groups(groups.iter())),
+        request(method::PROPOSE_SHOWN, &batch::encode_groups(groups.iter())),
         request(method::MANAGE, &format::encode(&change)),
         request(method::ADDRESSES, &format::encode(&BTreeMap::from([(1_u64, "node1:4000")]))),
-        request(method::SNAPSHOT_BEGIN, &format::encode(&BeginMessage { manifest: manifests::snapshot() })),
+        request(method::SNAPSHOT_RESUME, &format::encode(&BeginMessage { manifest: manifests::snapshot() })),
     ];
     frames.iter().map(|frame| frame[CHECKSUM_BYTES..].to_vec()).collect()
 }
@@ -133,7 +133,7 @@ fn read_request(method: u8, body: Bytes) -> Outcome {
             assert!(message::get_append(again.freeze()).is_ok_and(|again| again.entries == append.entries));
             Ok(())
         }
-        method::PROPOSE | method::PROPOSE_SHOWN => {
+        method::PROPOSE_SHOWN => {
             let groups = batch::decode_groups(body, Versions::SHIPPED).map_err(reason)?;
             let payload = batch::payload(Versions::SHIPPED.max, 0, groups.iter());
             Versions::SHIPPED.read::<Batch>(&payload.0).expect("every node can decode what the leader has accepted");
@@ -144,7 +144,7 @@ fn read_request(method: u8, body: Bytes) -> Outcome {
         method::MANAGE => record::<ManageMessage>(&body),
         method::PLAN => record::<Option<Change>>(&body),
         method::ADDRESSES => record::<Addresses>(&body),
-        method::SNAPSHOT_BEGIN => {
+        method::SNAPSHOT_RESUME => {
             manifests::check_snapshot(&format::decode::<BeginMessage>(&body).map_err(reason)?.manifest)
         }
         _ => Err("another method".into()),

@@ -6,7 +6,6 @@ use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::event::Event;
 use holdfast_ledger::planted::{Bug, at_work, foreseen};
 use holdfast_ledger::query;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::failpoint::{Point, reach};
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 
@@ -73,9 +72,9 @@ impl NodeOutbox {
         self.0.read(Consistency::Stale, |state| Ok(state.deployment()?.relays_events)).await
     }
 
-    /// Records that events go to a broker, if the cluster's version can store that.
+    /// Records that events go to a broker.
     pub async fn record_broker(&self) -> Result<(), Unavailable> {
-        if !Feature::Deployment.enabled(self.0.status().version) || self.has_broker().await? {
+        if self.has_broker().await? {
             return Ok(());
         }
         let command = Command::SetDeployment { provider: None, relays_events: Some(true) };

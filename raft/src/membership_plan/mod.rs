@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::fitness::{Condition, Unfitness};
 use crate::types::{Intent, NodeId, NodeRecord};
-use crate::version::{Build, reads_weak_members, reports_fitness};
+use crate::version::Build;
 
 /// A change that an operator requests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,7 +76,7 @@ pub enum ChangeRefusal {
         "node {node_id} has not reported its build yet: wait until it has been in contact with the leader, and try again"
     )]
     BuildNotKnown { node_id: NodeId },
-    #[error("the newcomer's build knows {knows}, and the cluster is at version {version}: start a build that knows it")]
+    #[error("the newcomer's build knows {knows}, and the cluster needs version {version}: start a build that knows it")]
     NewcomerTooOld { knows: Versions, version: Version },
     #[error("the members have changed since this was planned: look at the plan again")]
     Outdated,
@@ -127,19 +127,6 @@ impl ChangeRefusal {
     pub(crate) fn reports_nothing_to_do(&self) -> bool {
         use ChangeRefusal::{NotAMember, NotAVoter, NothingUnfinished, VotesAlready};
         matches!(self, NotAMember { .. } | NotAVoter { .. } | VotesAlready { .. } | NothingUnfinished)
-    }
-
-    /// Returns the nearest refusal that a build with these versions can read.
-    pub(crate) fn readable_by(self, peer: Versions) -> ChangeRefusal {
-        match self {
-            ChangeRefusal::Draining { node_id } | ChangeRefusal::Stalled { node_id } if !reads_weak_members(peer) => {
-                ChangeRefusal::NotLive { node_id }
-            }
-            ChangeRefusal::NoTime { node_id } | ChangeRefusal::NoLinks { node_id } if !reports_fitness(peer) => {
-                ChangeRefusal::NothingKnown { node_id }
-            }
-            known => known,
-        }
     }
 }
 
@@ -213,7 +200,7 @@ pub struct View {
     pub nodes: BTreeMap<NodeId, NodeRecord>,
     /// Members that have responded to the leader within an election timeout, and the leader itself.
     pub live: BTreeSet<NodeId>,
-    /// What is known against the members. One of an older build reports less, and counts as fit in the rest.
+    /// What is known against the members.
     pub conditions: BTreeMap<NodeId, Condition>,
     /// The number of entries that each member is behind the leader.
     pub lag_entries: BTreeMap<NodeId, u64>,

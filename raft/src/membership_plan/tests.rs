@@ -89,14 +89,6 @@ fn a_voter_that_cannot_serve_is_a_spare_and_the_last_successor() {
     }
 }
 
-#[test]
-fn a_peer_gets_only_the_refusals_that_it_can_decode() {
-    let codes =
-        |refusal: ChangeRefusal| [6, 9, 10].map(|max| refusal.clone().readable_by(Versions { min: 1, max }).code());
-    assert_eq!(codes(ChangeRefusal::Draining { node_id: 2 }), ["not_live", "draining", "draining"]);
-    assert_eq!(codes(ChangeRefusal::NoTime { node_id: 2 }), ["nothing_known", "nothing_known", "no_time"]);
-}
-
 fn moved_to(mut view: View, id: NodeId, to: NodeId) -> View {
     let address = view.nodes[&to].peer_addr.clone();
     view.nodes.get_mut(&id).expect("a member").peer_addr = address;

@@ -144,7 +144,6 @@ impl Links {
             }
             Promise::Follows { leader, stored } => (leader, stored),
         };
-        // Builds up to 0.4.0 wait for the disk only on the log's lane.
         let lane = if stored.is_some() { Lane::Log } else { Lane::Control };
         let mut request = BytesMut::new();
         message::put_append(&mut request, &leader, stored, None, &[]);

@@ -75,6 +75,8 @@ impl Links {
         let floor = self.floors.of(to);
         let session = self.connect(addr, hello, own_reach).await?;
         self.note_build(to, session.welcome().build.clone());
+        crate::version::check_peer(to, &session.welcome().build, self.versions)
+            .map_err(|reason| OpenError::Refused(SessionRefusal::Protocol(reason)))?;
         if let Some(what) = floor.missed_by(&session.welcome().reach) {
             tracing::error!(node_id = to, what, "a peer has lost data that it had acknowledged; it is refused");
             return Err(OpenError::Refused(SessionRefusal::WentBack { node_id: to, what: what.into(), floor }));

@@ -57,11 +57,6 @@ impl LinkError {
             _ => false,
         }
     }
-
-    /// Returns whether the peer's build is too old to know the request. Then it was not carried out.
-    pub fn unknown_method(&self) -> bool {
-        matches!(self, LinkError::Call(RequestError::Failed(PeerFailure::UnknownMethod(_))))
-    }
 }
 
 type Slot = Arc<tokio::sync::Mutex<Option<Session>>>;

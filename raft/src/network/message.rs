@@ -22,7 +22,7 @@ use crate::shown::{Shown, ShownRecord};
 use crate::snapshot::Manifest;
 use crate::types::{Entry, LogId, NodeId, TypeConfig, Vote};
 
-/// The methods of a session, by lane.
+/// The methods of a session. No number is used again: earlier releases had 7 and 9.
 pub mod method {
     pub const APPEND: u8 = 1;
     pub const VOTE: u8 = 2;
@@ -30,23 +30,19 @@ pub mod method {
     pub const TRANSFER_LEADER: u8 = 4;
     pub const READ_INDEX: u8 = 5;
     pub const CLOCK: u8 = 6;
-    pub const PROPOSE: u8 = 7;
     pub const MANAGE: u8 = 8;
-    pub const SNAPSHOT_BEGIN: u8 = 9;
     pub const SNAPSHOT_CHUNK: u8 = 10;
     pub const SNAPSHOT_END: u8 = 11;
     pub const PROGRESS: u8 = 12;
     pub const PLAN: u8 = 13;
     pub const RAISE: u8 = 14;
-    /// Like [`PROPOSE`], but the response also contains the entity that each command left behind.
+    /// Proposes forwarded commands. The response contains the entity that each command left behind.
     pub const PROPOSE_SHOWN: u8 = 15;
     /// Exchanges the addresses of nodes that have moved.
     pub const ADDRESSES: u8 = 16;
-    // A build that lacks one of the following responds with `UnknownMethod`, and the caller does without it.
-    /// Like [`SNAPSHOT_BEGIN`], but continues an interrupted transfer. The response is the position to send from.
+    /// Begins a snapshot, or continues an interrupted transfer. The response is the position to send from.
     pub const SNAPSHOT_RESUME: u8 = 17;
-    /// Returns the problems that the node knows of. If the request has a body, they are followed by whether the node
-    /// could lead. Builds before version 10 ignore the body.
+    /// Returns the problems that the node knows of, and whether it could lead.
     pub const PROBLEMS: u8 = 18;
     /// Makes the node fail its readiness check before its removal. The response is its drain time in milliseconds.
     pub const DRAIN: u8 = 19;
@@ -56,15 +52,15 @@ pub mod method {
     pub const LOCATE: u8 = 21;
     /// Passes the heartbeat of a process outside the cluster to the leader's roster.
     pub const ATTEND: u8 = 22;
-    /// Asks how long ago each service has called the node. Builds before version 8 do not know it.
+    /// Asks how long ago each service has called the node.
     pub const SILENCES: u8 = 23;
-    /// Like [`ATTEND`], for a process that can stand by. Builds before version 8 do not know it.
+    /// Like [`ATTEND`], for a process that can stand by.
     pub const ATTEND_STANDBY: u8 = 24;
-    /// Asks whether a third member responds to the node. Builds before version 9 do not know it.
+    /// Asks whether a third member responds to the node.
     pub const REACHES: u8 = 25;
-    /// Asks whether the node has a backup store. Builds before version 9 do not know it.
+    /// Asks whether the node has a backup store.
     pub const HAS_BACKUP_STORE: u8 = 26;
-    /// Asks which spares the node has tried. Builds before version 10 do not know it.
+    /// Asks which spares the node has tried.
     pub const TRIALS: u8 = 27;
 }
 
@@ -223,15 +219,6 @@ pub fn put_append(out: &mut BytesMut, vote: &Vote, prev: Option<LogId>, commit: 
     }
 }
 
-/// Returns `commit` unless it is of a later term than `vote`.
-///
-/// In builds up to 0.3.0, a replication stream that stalls over two elections can pick up the commit position of
-/// a later leadership. With it, a follower would apply entries of the stream's term that were never committed. Both
-/// sides filter, because the other one may run an older build.
-pub fn own_commit(vote: &Vote, commit: Option<LogId>) -> Option<LogId> {
-    commit.filter(|commit| LogIdRecord::from(*commit).term <= vote.leader_id.term)
-}
-
 /// The candidate in a vote that only carries a term. No member has this id.
 pub(super) const NOBODY: NodeId = 0;
 
@@ -249,7 +236,7 @@ pub(super) fn rejecting_vote(own: NodeId, vote: Vote) -> Vote {
 pub fn get_append(mut from: Bytes) -> Result<AppendEntriesRequest<TypeConfig>, MessageError> {
     let vote = get_vote(&mut from)?;
     let prev_log_id = get_log_id(&mut from)?;
-    let leader_commit = own_commit(&vote, get_log_id(&mut from)?);
+    let leader_commit = get_log_id(&mut from)?;
     let count = from.try_get_u32_le()? as usize;
     // Each entry has at least its length and its header, so the count cannot make this node allocate more than was
     // sent.
@@ -265,7 +252,7 @@ pub fn get_append(mut from: Bytes) -> Result<AppendEntriesRequest<TypeConfig>, M
     Ok(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit })
 }
 
-/// The response to an append. A conflict has no hint, because older builds could not read one.
+/// The response to an append. A conflict has no hint, because release 0.7.0 could not read one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AppendReply {
     Success,
@@ -442,15 +429,6 @@ mod tests {
         assert_eq!(request.prev_log_id, Some(LogId::new_term_index(2, 8)));
         assert_eq!(request.leader_commit, None);
         assert_eq!(request.entries, vec![entry(9, b"nine"), entry(10, b"")]);
-    }
-
-    #[test]
-    fn a_commit_position_of_a_later_term_is_dropped() {
-        for (term, is_kept) in [(2, true), (3, true), (4, false)] {
-            let (mut out, commit) = (BytesMut::new(), LogId::new_term_index(term, 12));
-            put_append(&mut out, &Vote::new_committed(3, 1), None, Some(commit), &[]);
-            assert_eq!(get_append(out.freeze()).expect("readable").leader_commit, is_kept.then_some(commit));
-        }
     }
 
     #[test]

@@ -28,9 +28,6 @@ use crate::types::{Entry, LogId, TypeConfig, Vote};
 
 type AppendResult = Result<openraft::raft::AppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
-/// A build that takes no pieces gets a long entry whole. Its timeout allows for this many bytes per second.
-const WHOLE_ENTRY_BYTES_PER_S: usize = 64 << 10;
-
 /// A request of openraft that is partly sent.
 struct Outgoing {
     request: AppendEntriesRequest<TypeConfig>,
@@ -49,7 +46,6 @@ struct Sent {
     commit: Option<LogId>,
     at: InstantOf<TypeConfig>,
     bytes: usize,
-    timeout: Duration,
     /// For a piece that is not its entry's last: the bytes of that entry up to its end.
     piece_end: Option<usize>,
     ends_request: bool,
@@ -139,9 +135,10 @@ where
     async fn step(&mut self, has_room: bool) -> Option<Step> {
         let input = self.input.as_mut().filter(|_| has_room);
         let responded_at = self.responded_at;
+        let timeout = self.timeout;
         let oldest = self.in_flight.front_mut().map(|oldest| {
             let since = if at_work(Bug::FixedAppends) { oldest.at } else { oldest.at.max(responded_at) };
-            TypeConfig::timeout_at(since + oldest.timeout, &mut oldest.call)
+            TypeConfig::timeout_at(since + timeout, &mut oldest.call)
         });
         let response = match (input, oldest) {
             (None, None) => return None,
@@ -188,7 +185,7 @@ where
         let session = self.session().await?;
         let Peer { links, target, .. } = self.peer;
         let AppendEntriesRequest { vote, prev_log_id, entries, leader_commit } = &outgoing.request;
-        let (vote, commit) = (*vote, message::own_commit(vote, *leader_commit));
+        let (vote, commit) = (*vote, *leader_commit);
         let (before, rest) = entries.split_at(outgoing.sent);
         let adapts = !at_work(Bug::FixedAppends);
         let link_bytes = if adapts { links.pace.append_bytes(*target) } else { usize::MAX };
@@ -199,16 +196,12 @@ where
         let membership = part.iter().rfind(|entry| matches!(entry.payload, EntryPayload::Membership(_)));
         let membership = membership.map(|entry| entry.log_id);
 
-        let (mut bytes, mut timeout) = (message::append_bytes(part), self.timeout);
+        let mut bytes = message::append_bytes(part);
         let encode = |frame: &mut BytesMut| message::put_append(frame, &vote, prev, commit, part);
         if adapts && outgoing.pieces.is_none() && part.len() == 1 && bytes > bytes_max {
-            if crate::version::takes_append_pieces(session.welcome().build.versions) {
-                let mut append = BytesMut::with_capacity(bytes);
-                encode(&mut append);
-                outgoing.pieces = Some(Pieces::new(append.freeze()));
-            } else {
-                timeout += Duration::from_secs((bytes / WHOLE_ENTRY_BYTES_PER_S) as u64);
-            }
+            let mut append = BytesMut::with_capacity(bytes);
+            encode(&mut append);
+            outgoing.pieces = Some(Pieces::new(append.freeze()));
         }
         let piece = outgoing.pieces.as_mut().map(|pieces| pieces.next(bytes_max));
         bytes = piece.as_ref().map_or(bytes, Bytes::len);
@@ -227,7 +220,7 @@ where
         let piece_end = outgoing.pieces.as_ref().map(Pieces::sent_bytes);
         outgoing.sent += if piece_end.is_none() { part.len() } else { 0 };
         let (at, ends_request) = (TypeConfig::now(), outgoing.sent == entries.len());
-        let sent = Sent { call: call?, vote, prev, last, commit, at, bytes, timeout, piece_end, ends_request };
+        let sent = Sent { call: call?, vote, prev, last, commit, at, bytes, piece_end, ends_request };
         self.in_flight.push_back(sent);
         self.outgoing = (!ends_request).then_some(outgoing);
         Ok(())

@@ -144,13 +144,7 @@ impl Transfer<'_> {
     /// Returns the receiver's vote once it has installed the snapshot.
     async fn run(&mut self, vote: Vote) -> Result<VoteRecord, TransferError> {
         let begin = format::encode(&BeginMessage { manifest: self.files.manifest().clone() });
-        match self.call(method::SNAPSHOT_RESUME, &begin, CHUNK_TIMEOUT).await {
-            Ok(position) => self.from = format::decode(&position)?,
-            Err(error) if error.unknown_method() => {
-                drop(self.call(method::SNAPSHOT_BEGIN, &begin, CHUNK_TIMEOUT).await?)
-            }
-            Err(error) => return Err(error.into()),
-        }
+        self.from = format::decode(&self.call(method::SNAPSHOT_RESUME, &begin, CHUNK_TIMEOUT).await?)?;
         for file in self.from.file..self.files.manifest().files.len() {
             self.send_file(file, if file == self.from.file { self.from.bytes } else { 0 }).await?;
         }

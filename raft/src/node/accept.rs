@@ -46,12 +46,17 @@ impl PeerAcceptor {
         if known.as_ref().is_some_and(|record| record.instance != hello.instance) {
             return Err(SessionRefusal::OtherInstance { node_id: hello.node_id });
         }
+        // `SessionRefusal::Version` could stop the peer, so that one upgraded node would stop the shop.
+        if let Err(reason) = crate::version::check_peer(hello.node_id, &hello.build, core.versions) {
+            core.links.note_build(hello.node_id, hello.build.clone());
+            return Err(SessionRefusal::Protocol(reason));
+        }
         // The floor may include acknowledgements that are newer than the greeting, so a refusal proves no loss. The
         // peer itself knows whether it has lost anything, and otherwise tries again.
         let floor = core.links.floors.of(hello.node_id);
         let Some(what) = floor.missed_by(&hello.reach) else { return Ok(()) };
         let (node_id, what) = (hello.node_id, what.to_string());
-        Err(match known.filter(|_| crate::version::reads_started_twice(hello.build.versions)) {
+        Err(match known {
             Some(record) => SessionRefusal::WentBackAt { node_id, what, floor, addr: record.peer_addr },
             None => SessionRefusal::WentBack { node_id, what, floor },
         })

@@ -127,7 +127,7 @@ impl Core {
         let (running, second) = (known.peer_addr.clone(), request.peer_addr.clone());
         let refusal = ChangeRefusal::StartedTwice { node_id: id, running, second };
         tracing::warn!("{refusal}");
-        Err(if crate::version::reads_started_twice(request.versions) { refusal } else { ChangeRefusal::InProgress })
+        Err(refusal)
     }
 
     pub(super) fn others(&self) -> Vec<(NodeId, NodeRecord)> {

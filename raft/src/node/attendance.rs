@@ -17,8 +17,7 @@ impl Core {
 }
 
 impl Node {
-    /// Records a process's heartbeat at the leader, and returns its position. `None`: the leader does not know it yet,
-    /// or runs a build without a roster.
+    /// Records a process's heartbeat at the leader, and returns its position. `None`: the leader does not know it yet.
     pub async fn attend(&self, heartbeat: Heartbeat, can_stand_by: bool) -> Result<Option<Attendance>, Unavailable> {
         let core = &self.running.core;
         core.check_running()?;
@@ -26,23 +25,16 @@ impl Node {
             Leader::Me => Ok(core.attend_here(heartbeat, can_stand_by)),
             Leader::Other(to, record) => {
                 let (body, timeout) = (format::encode(&heartbeat), core.settings.election_max());
-                let call = |method| core.links.call(to, &record, Lane::Control, method, &body, timeout);
-                if can_stand_by {
-                    match call(method::ATTEND_STANDBY).await {
-                        Ok(response) => return format::decode(&response).map_err(|_| Unavailable::NoLeader),
-                        Err(error) if error.unknown_method() => {}
-                        Err(_) => return Err(Unavailable::NoLeader),
-                    }
-                }
-                match call(method::ATTEND).await {
-                    Ok(response) => {
-                        let position: Option<Position> =
-                            format::decode(&response).map_err(|_| Unavailable::NoLeader)?;
-                        Ok(position.map(|position| Attendance { position, has_standbys: false }))
-                    }
-                    Err(error) if error.unknown_method() => Ok(None),
-                    Err(_) => Err(Unavailable::NoLeader),
-                }
+                let method = if can_stand_by { method::ATTEND_STANDBY } else { method::ATTEND };
+                let response = core.links.call(to, &record, Lane::Control, method, &body, timeout).await;
+                let response = response.map_err(|_| Unavailable::NoLeader)?;
+                let attendance = if can_stand_by {
+                    format::decode(&response)
+                } else {
+                    let alone = |position| Attendance { position, has_standbys: false };
+                    format::decode::<Option<Position>>(&response).map(|position| position.map(alone))
+                };
+                attendance.map_err(|_| Unavailable::NoLeader)
             }
             Leader::Unknown => Err(Unavailable::NoLeader),
         }

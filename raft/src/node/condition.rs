@@ -3,18 +3,12 @@
 //!
 //! A leader and its successor are judged alike, so leadership never moves between two voters that report a lack.
 
-use std::collections::BTreeSet;
-
-use holdfast_ledger::command::{Actor, Command, Submitted};
 use serde::{Deserialize, Serialize};
 
 use super::core::Core;
 use crate::fitness::{Condition, LONG_DELAY_TIMEOUTS};
 use crate::membership_plan::Change;
 use crate::network::message::ManageMessage;
-use crate::proposer::batch::Group;
-use crate::types::NodeId;
-use crate::version::reports_fitness;
 
 /// A leader hands over once it has been unable to serve for this many election timeouts.
 const UNFIT_TIMEOUTS: u64 = 2;
@@ -52,8 +46,6 @@ impl Fitness {
 pub(super) struct HandOver {
     /// The time of the next attempt by the monotonic clock, in milliseconds; `None` unless this node is an unfit leader.
     due_ms: Option<u64>,
-    /// Voters of an older build that have got leadership from this node, and took no write either.
-    in_vain: BTreeSet<NodeId>,
 }
 
 impl Core {
@@ -93,7 +85,7 @@ impl Core {
         }
         let Ok(view) = self.judged_view().await else { return };
         let mut fit = view.voters();
-        fit.retain(|id| view.can_lead(*id).is_ok() && !hand_over.in_vain.contains(id));
+        fit.retain(|id| view.can_lead(*id).is_ok());
         let Some(to) = view.successor(&fit) else { return };
         hand_over.due_ms = Some(now_ms + BACKOFF_TIMEOUTS * timeout_ms);
         if let Err(error) =
@@ -103,11 +95,5 @@ impl Core {
             return;
         }
         tracing::info!(to, "this leader could not serve, and has handed over");
-        // An older build counts as fit, and may hand leadership back to a preferred voter. Only a write shows more.
-        let is_older = view.builds.get(&to).is_none_or(|build| !reports_fitness(build.versions));
-        let tick = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };
-        if is_older && self.proposer().propose(Group::encode(&[tick]), false).await.is_err() {
-            hand_over.in_vain.insert(to);
-        }
     }
 }

@@ -25,7 +25,7 @@ use crate::disk::Watchdog;
 use crate::entry_timing::{EntryTimes, Stages};
 use crate::failure_detector::FailureDetector;
 use crate::fault::Fatal;
-use crate::format::{self, FormatError};
+use crate::format;
 use crate::network::message::{ResponsesWithRows, method};
 use crate::network::{LinkError, Links};
 use crate::node_ids;
@@ -272,18 +272,6 @@ impl Core {
 }
 
 impl Core {
-    /// Forwards groups to a leader of an older build, whose responses contain no rows.
-    async fn forward_without_rows(
-        &self,
-        to: NodeId,
-        record: &NodeRecord,
-        body: &[u8],
-        timeout: Duration,
-    ) -> Result<Result<Vec<GroupResult>, FormatError>, LinkError> {
-        let response = self.links.call(to, record, Lane::Proposals, method::PROPOSE, body, timeout).await?;
-        Ok(format::decode(&response))
-    }
-
     /// Reports what an entry would do if it were the next, for [`Bug::PublishBeforeCommit`].
     fn foresee(&self, Payload(payload): &Payload) {
         let next = self.metrics().last_log_index.unwrap_or_default() + 1;
@@ -362,14 +350,8 @@ impl Replicator for Core {
         timeout: Duration,
     ) -> Attempt<Vec<GroupResult>> {
         let body = encode_groups(groups.iter());
-        let shown = self.links.call(to, record, Lane::Proposals, method::PROPOSE_SHOWN, &body, timeout).await;
-        let result = match shown {
-            Ok(response) => Ok(format::decode::<ResponsesWithRows>(&response).and_then(ResponsesWithRows::read)),
-            Err(error) if error.unknown_method() => self.forward_without_rows(to, record, &body, timeout).await,
-            Err(error) => Err(error),
-        };
-        match result {
-            Ok(responses) => match responses {
+        match self.links.call(to, record, Lane::Proposals, method::PROPOSE_SHOWN, &body, timeout).await {
+            Ok(response) => match format::decode::<ResponsesWithRows>(&response).and_then(ResponsesWithRows::read) {
                 Ok(responses) => Attempt::Completed(responses),
                 Err(error) => {
                     tracing::warn!(%error, leader = to, "the leader's response cannot be read");

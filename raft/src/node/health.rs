@@ -20,14 +20,13 @@ use crate::types::{NodeId, NodeRecord, TypeConfig};
 
 /// Another cluster's leader calls several times a second. After this silence it has given up, in milliseconds.
 const MISDIRECTED_FOR_MS: u64 = 10_000;
-/// The body of a request for the problems that also asks for the node's fitness.
+/// The body of a request for the problems. Without one, release 0.7.0 leaves out the node's fitness.
 const WITH_FITNESS: &[u8] = &[1];
 
 /// A member's response to the request for its problems.
 struct Report {
     problems: Vec<Problem>,
-    /// `None` from an older build.
-    fitness: Option<Fitness>,
+    fitness: Fitness,
     round_trip: Duration,
 }
 
@@ -165,20 +164,13 @@ impl Core {
         problems
     }
 
-    /// Requests a member's report. That of an older build lacks the fitness, or also the problems.
+    /// Requests a member's report.
     async fn report_of(&self, id: NodeId, record: &NodeRecord, timeout: Duration) -> Option<Report> {
         let query = async {
             let session = self.links.session(id, record, Lane::Control).await.ok()?;
             let sent = TypeConfig::now();
             let response = self.links.within(&session, timeout, session.call(method::PROBLEMS, WITH_FITNESS)).await;
-            let (problems, fitness) = match response {
-                Ok(response) => match format::decode::<(Vec<Problem>, Fitness)>(&response) {
-                    Ok((problems, fitness)) => (problems, Some(fitness)),
-                    Err(_) => (format::decode(&response).unwrap_or_default(), None),
-                },
-                Err(error) if error.unknown_method() => (Vec::new(), None),
-                Err(_) => return None,
-            };
+            let (problems, fitness) = format::decode(&response.ok()?).ok()?;
             Some(Report { problems, fitness, round_trip: TypeConfig::now() - sent })
         };
         TypeConfig::timeout(timeout, query).await.ok()?
@@ -199,7 +191,7 @@ impl Core {
             known.is_silent = report.is_none();
             let Some(report) = report else { continue };
             problems.extend(report.problems);
-            *known = report.fitness.map_or(*known, |fitness| fitness.added_to(*known, reference));
+            *known = report.fitness.added_to(*known, reference);
         }
         for Problem { node_id, kind, .. } in problems {
             if kind == ProblemKind::DiskHangs {

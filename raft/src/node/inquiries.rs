@@ -1,4 +1,4 @@
-//! Requests to the other members that a problem and its advice depend on. An older build responds to none of them.
+//! Requests to the other members that a problem and its advice depend on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::planted;
+use holdfast_ledger::version::SERVED_MIN;
 use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
 use openraft::type_config::TypeConfigExt;
 use openraft::{ChangeMembers, Precondition};
@@ -205,8 +206,9 @@ impl Core {
         if view.unfinished().is_some() {
             return Err(ChangeRefusal::Unfinished.into());
         }
-        if !request.versions.contains(view.version) {
-            return Err(ChangeRefusal::NewcomerTooOld { knows: request.versions, version: view.version }.into());
+        let version = view.version.max(SERVED_MIN.min(self.versions.max));
+        if !request.versions.contains(version) {
+            return Err(ChangeRefusal::NewcomerTooOld { knows: request.versions, version }.into());
         }
         let record = node_ids::record(&request);
         if let Some((id, known)) = view.member_of(request.instance) {

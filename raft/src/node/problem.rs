@@ -2,13 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::version::Versions;
 use serde::{Deserialize, Serialize};
 
 use crate::types::NodeId;
-use crate::version::{
-    reads_link_problems, reads_loss_problems, reads_result_problems, reads_shop_problems, reads_weak_members,
-};
 
 /// The kinds of problems. They are sent between nodes, so variants are only appended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -143,25 +139,6 @@ impl ProblemKind {
         ProblemKind::ReplacedMachineRuns,
     ];
 
-    /// The last kind that release 0.3.0 can read.
-    pub const LAST_OF_VERSION_7: ProblemKind = ProblemKind::MoveUnconfirmed;
-    /// The last kind that release 0.4.0 can read.
-    pub const LAST_OF_VERSION_8: ProblemKind = ProblemKind::PayoutsStopped;
-    /// The last kind that release 0.5.0 can read.
-    pub const LAST_OF_VERSION_9: ProblemKind = ProblemKind::RefundsUncovered;
-    /// The last kind that release 0.6.0 can read.
-    pub const LAST_OF_VERSION_10: ProblemKind = ProblemKind::CertificateRejected;
-
-    /// Returns whether a build with these versions can read the kind.
-    pub(super) fn is_known_to(self, peer: Versions) -> bool {
-        self <= ProblemKind::BackupStoreShared
-            || self <= ProblemKind::LAST_OF_VERSION_7 && reads_weak_members(peer)
-            || self <= ProblemKind::LAST_OF_VERSION_8 && reads_shop_problems(peer)
-            || self <= ProblemKind::LAST_OF_VERSION_9 && reads_result_problems(peer)
-            || self <= ProblemKind::LAST_OF_VERSION_10 && reads_link_problems(peer)
-            || reads_loss_problems(peer)
-    }
-
     /// Returns the known causes of this result. One of them is listed in its place, because it has the better advice.
     pub(super) fn causes(self) -> &'static [ProblemKind] {
         use ProblemKind::*;
@@ -256,15 +233,4 @@ pub(super) struct FormerCall {
     pub address: String,
     /// Its time by the monotonic clock, in milliseconds.
     pub at_ms: u64,
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_peer_gets_only_the_kinds_that_it_can_decode() {
-        let known = |max| ProblemKind::ALL.iter().filter(|kind| kind.is_known_to(Versions { min: 1, max })).count();
-        assert_eq!([6, 7, 8, 9, 10, 11].map(known), [5, 10, 27, 37, 39, ProblemKind::ALL.len()]);
-    }
 }

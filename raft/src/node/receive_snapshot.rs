@@ -73,13 +73,12 @@ impl Incoming {
         PeerFailure::Other(format!("the snapshot cannot be received: {error}"))
     }
 
-    /// Begins a transfer. With `resumes`, it continues an interrupted one of the same snapshot, and responds with the
-    /// position to send from.
-    pub async fn begin(self: Arc<Self>, core: Arc<Core>, body: Bytes, resumes: bool) -> PeerResponse {
+    /// Begins a transfer, or continues an interrupted one of the same snapshot. Responds with the position to send from.
+    pub async fn begin(self: Arc<Self>, core: Arc<Core>, body: Bytes) -> PeerResponse {
         let BeginMessage { manifest } = format::decode(&body).map_err(malformed)?;
         let mut slot = core.partial_snapshot.0.lock().await;
         let kept = slot.take().map(|transfer| transfer.receiver);
-        let kept = kept.filter(|receiver| resumes && *receiver.manifest() == manifest);
+        let kept = kept.filter(|receiver| *receiver.manifest() == manifest);
         let receiver = match kept {
             Some(receiver) => receiver,
             None => {
@@ -93,7 +92,7 @@ impl Incoming {
         self.is_sending.store(true, Ordering::Relaxed);
         let received = megabytes(transfer.receiver.received_bytes());
         tracing::info!(from = self.peer, "receiving a snapshot of {size}, of which {received} are here");
-        Ok(if resumes { format::encode(&position) } else { Bytes::new() })
+        Ok(format::encode(&position))
     }
 
     pub async fn chunk(self: Arc<Self>, core: Arc<Core>, mut body: Bytes) -> PeerResponse {

@@ -6,7 +6,6 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, FutureExt};
 use holdfast_ledger::State;
-use holdfast_ledger::version::Versions;
 use openraft::raft::{TransferLeaderError, VoteRequest};
 use openraft::type_config::TypeConfigExt;
 
@@ -24,7 +23,6 @@ use crate::network::message::{
 use crate::network::pieces::Assembly;
 use crate::proposer::{GroupResult, batch};
 use crate::raise::RaiseMessage;
-use crate::response::ManageError;
 use crate::session::{Handler, Hello, PeerFailure, PeerResponse};
 use crate::state::StateStore;
 use crate::types::{NodeId, TypeConfig};
@@ -35,8 +33,6 @@ pub struct Requests {
     /// The node that sends the requests.
     peer: NodeId,
     connection: ConnectionId,
-    /// The versions that its build knows.
-    versions: Versions,
     /// The long append that this session is sending.
     pieces: Assembly,
     /// The snapshot that this session is sending.
@@ -50,7 +46,6 @@ impl Requests {
             connection: core.grants.next_connection(),
             core,
             peer,
-            versions: hello.build.versions,
             pieces: Assembly::default(),
             incoming: Incoming::new(peer),
         }
@@ -83,7 +78,6 @@ impl Handler for Requests {
                 | method::VOTE
                 | method::PRE_VOTE
                 | method::TRANSFER_LEADER
-                | method::SNAPSHOT_BEGIN
                 | method::SNAPSHOT_RESUME
                 | method::SNAPSHOT_CHUNK
                 | method::SNAPSHOT_END
@@ -105,17 +99,16 @@ impl Handler for Requests {
             method::TRANSFER_LEADER => transfer_leader(core, body).boxed(),
             method::READ_INDEX => async move { Ok(format::encode(&core.reads().index(true).await)) }.boxed(),
             method::CLOCK => async move { Ok(format::encode(&core.guard.wall_ms())) }.boxed(),
-            method::PROPOSE => propose(core, body).boxed(),
-            method::PROPOSE_SHOWN => propose_shown(core, body).boxed(),
+            method::PROPOSE_SHOWN => propose(core, body).boxed(),
             method::ADDRESSES => addresses(core, self.peer, body).boxed(),
             method::LOCATE => locate(core, self.peer, body).boxed(),
             method::ATTEND => attend(core, body).boxed(),
             method::ATTEND_STANDBY => attend_standby(core, body).boxed(),
-            method::MANAGE => manage(core, body, self.versions).boxed(),
+            method::MANAGE => manage(core, body).boxed(),
             method::PROGRESS => async move { Ok(format::encode(&core.progress_here().await)) }.boxed(),
-            method::PLAN => plan(core, body, self.versions).boxed(),
+            method::PLAN => plan(core, body).boxed(),
             method::RAISE => raise(core, body).boxed(),
-            method::PROBLEMS => problems(core, body, self.versions).boxed(),
+            method::PROBLEMS => async move { Ok(format::encode(&(core.problems(), core.fitness()))) }.boxed(),
             method::SILENCES => async move { Ok(format::encode(&core.silences_ms())) }.boxed(),
             method::REACHES => reaches(core, body).boxed(),
             method::HAS_BACKUP_STORE => {
@@ -123,8 +116,7 @@ impl Handler for Requests {
             }
             method::TRIALS => async move { Ok(format::encode(&core.own_trials())) }.boxed(),
             method::DRAIN => async move { Ok(format::encode(&core.drain())) }.boxed(),
-            method::SNAPSHOT_BEGIN => self.incoming.clone().begin(core, body, false).boxed(),
-            method::SNAPSHOT_RESUME => self.incoming.clone().begin(core, body, true).boxed(),
+            method::SNAPSHOT_RESUME => self.incoming.clone().begin(core, body).boxed(),
             method::SNAPSHOT_CHUNK => self.incoming.clone().chunk(core, body).boxed(),
             method::SNAPSHOT_END => self.incoming.clone().end(core, body).boxed(),
             unknown => async move { Err(PeerFailure::UnknownMethod(unknown)) }.boxed(),
@@ -195,13 +187,8 @@ async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerResponse {
     Ok(format::encode(&refusal))
 }
 
-/// Proposes the groups that another node forwards, and responds to each of them separately.
+/// Proposes the groups that another node forwards. Responds to each, with the entity that each command left behind.
 async fn propose(core: Arc<Core>, body: Bytes) -> PeerResponse {
-    Ok(format::encode(&proposed(&core, body).await?))
-}
-
-/// Does the same as [`propose`], and adds to the response the entity that each command left behind.
-async fn propose_shown(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let responses = proposed(&core, body).await?;
     let shown = match core.state() {
         Ok(state) => state.with_state(|state| ResponsesWithRows::new(responses, Some(state))),
@@ -229,24 +216,14 @@ async fn locate(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     Ok(format::encode(&core.locate(peer, format::decode(&body).map_err(malformed)?).await))
 }
 
-async fn problems(core: Arc<Core>, body: Bytes, peer: Versions) -> PeerResponse {
-    let mut problems = core.problems();
-    problems.retain(|problem| problem.kind.is_known_to(peer));
-    Ok(if body.is_empty() { format::encode(&problems) } else { format::encode(&(problems, core.fitness())) })
-}
-
 async fn reaches(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let id = format::decode(&body).map_err(malformed)?;
     Ok(format::encode(&core.reaches(id).await))
 }
 
-async fn plan(core: Arc<Core>, body: Bytes, peer: Versions) -> PeerResponse {
+async fn plan(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let change: Option<Change> = format::decode(&body).map_err(malformed)?;
-    let mut plan = core.plan_here(change).await;
-    if let Ok(plan) = &mut plan {
-        plan.refusal = plan.refusal.take().map(|refusal| refusal.readable_by(peer));
-    }
-    Ok(format::encode(&plan))
+    Ok(format::encode(&core.plan_here(change).await))
 }
 
 async fn raise(core: Arc<Core>, body: Bytes) -> PeerResponse {
@@ -254,11 +231,7 @@ async fn raise(core: Arc<Core>, body: Bytes) -> PeerResponse {
     Ok(format::encode(&core.raise_here(message).await))
 }
 
-async fn manage(core: Arc<Core>, body: Bytes, peer: Versions) -> PeerResponse {
+async fn manage(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let request: ManageMessage = format::decode(&body).map_err(malformed)?;
-    let response = match core.manage_here(request).await {
-        Err(ManageError::Refused(refusal)) => Err(refusal.readable_by(peer).into()),
-        response => response,
-    };
-    Ok(format::encode(&response))
+    Ok(format::encode(&core.manage_here(request).await))
 }

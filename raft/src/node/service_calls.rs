@@ -32,18 +32,15 @@ impl Node {
         Duration::from_millis(self.core().silences_ms()[service as usize])
     }
 
-    /// Learns of the calls at the other members. An older build does not tell, so the services may be calling it.
+    /// Learns of the calls at the other members.
     pub async fn learn_service_calls(&self) {
         let core = self.core();
         let (others, timeout, asked_ms) = (core.others(), core.settings.election_max(), core.guard.monotonic_ms());
         let calls = others.iter().map(|(id, record)| {
             TypeConfig::timeout(timeout, core.links.call(*id, record, Lane::Control, method::SILENCES, &[], timeout))
         });
-        for response in join_all(calls).await.into_iter().flatten() {
-            let silences_ms: Option<[u64; 2]> = match response {
-                Ok(body) => format::decode(&body).ok(),
-                Err(error) => error.unknown_method().then_some([0; 2]),
-            };
+        for response in join_all(calls).await.into_iter().flatten().flatten() {
+            let silences_ms: Option<[u64; 2]> = format::decode(&response).ok();
             // Counting from the request keeps a call from becoming younger each time that it is passed on.
             for (called_ms, silence_ms) in core.service_calls_ms.iter().zip(silences_ms.into_iter().flatten()) {
                 called_ms.fetch_max(asked_ms.saturating_sub(silence_ms), Relaxed);

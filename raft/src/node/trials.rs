@@ -88,11 +88,8 @@ impl Node {
         let timeout = core.settings.election_max();
         let calls = others.iter().map(|(id, record)| async move {
             let call = core.links.call(*id, record, Lane::Control, method::TRIALS, &[], timeout);
-            match TypeConfig::timeout(timeout, call).await.ok()? {
-                Ok(response) => Some((*id, format::decode::<Trials>(&response).ok()?)),
-                // An older build has tried nothing.
-                Err(error) => error.unknown_method().then(|| (*id, Trials::default())),
-            }
+            let response = TypeConfig::timeout(timeout, call).await.ok()?.ok()?;
+            Some((*id, format::decode::<Trials>(&response).ok()?))
         });
         let own = core.own_trials();
         let mut trials: BTreeMap<_, _> = join_all(calls).await.into_iter().flatten().collect();

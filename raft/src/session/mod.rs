@@ -140,8 +140,7 @@ pub enum SessionRefusal {
     /// The certificate belongs to another node.
     #[error("the certificate belongs to {holder}, not to node {node_id}")]
     Certificate { holder: String, node_id: NodeId },
-    /// [`WentBack`](SessionRefusal::WentBack) with the address at which the membership has the node, for builds that
-    /// know it.
+    /// [`WentBack`](SessionRefusal::WentBack) with the address at which the membership has the node.
     #[error("node {node_id} is known at {addr}, and reports that its {what} is behind its acknowledgements")]
     WentBackAt { node_id: NodeId, what: String, floor: Floor, addr: String },
 }

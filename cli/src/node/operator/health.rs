@@ -3,37 +3,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use axum::Json;
-use axum::extract::{Path, RawQuery, State};
-use holdfast_raft::node::{Health, Node, Problem, ProblemKind};
+use axum::extract::{Path, State};
+use holdfast_raft::node::{Health, Node, Problem};
 use holdfast_raft::spares::Spare;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
-/// A [`Health`] that every release can read. A command drops a response with a kind that it does not know.
-#[derive(Debug, Serialize, Deserialize)]
+/// A [`Health`] as a command reads it. A node of release 0.7.0 sends some kinds of problems in fields of their own.
+#[derive(Debug, Deserialize)]
 pub struct HealthView {
     problems: Vec<Problem>,
-    /// The kinds that release 0.4.0 does not know.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     problems_of_version_9: Vec<Problem>,
-    /// The kinds that release 0.5.0 does not know.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     problems_of_version_10: Vec<Problem>,
-    /// The kinds that release 0.6.0 does not know.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     problems_of_version_11: Vec<Problem>,
     round_trip_ms: BTreeMap<u64, u64>,
-}
-
-impl From<Health> for HealthView {
-    fn from(Health { problems, round_trip_ms }: Health) -> HealthView {
-        let (problems, problems_of_version_11): (Vec<_>, _) =
-            problems.into_iter().partition(|problem| problem.kind <= ProblemKind::LAST_OF_VERSION_10);
-        let (problems, problems_of_version_10): (Vec<_>, _) =
-            problems.into_iter().partition(|problem| problem.kind <= ProblemKind::LAST_OF_VERSION_9);
-        let (problems, problems_of_version_9) =
-            problems.into_iter().partition(|problem| problem.kind <= ProblemKind::LAST_OF_VERSION_8);
-        HealthView { problems, problems_of_version_9, problems_of_version_10, problems_of_version_11, round_trip_ms }
-    }
 }
 
 impl From<HealthView> for Health {
@@ -51,11 +36,9 @@ impl From<HealthView> for Health {
     }
 }
 
-/// `GET /cluster/health`: the members' problems, and the round trip to each. The kinds after release 0.3.0 need `?all`.
-pub async fn show(State(node): State<Node>, RawQuery(query): RawQuery) -> Json<HealthView> {
-    let mut health = node.health().await;
-    health.problems.retain(|problem| query.as_deref() == Some("all") || problem.kind <= ProblemKind::LAST_OF_VERSION_7);
-    Json(health.into())
+/// `GET /cluster/health`: the members' problems, and the round trip to each.
+pub async fn show(State(node): State<Node>) -> Json<Health> {
+    Json(node.health().await)
 }
 
 /// `GET /cluster/spares`: which parts of the shop have a spare that was tried.
@@ -70,19 +53,20 @@ pub async fn reach(State(node): State<Node>, Path(id): Path<u64>) -> Json<BTreeS
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]
-    fn an_older_command_reads_the_kinds_that_it_knows_and_a_new_one_all() {
-        let problems = ProblemKind::ALL.map(|kind| Problem { node_id: 1, kind, message: String::new() }).to_vec();
-        let health = Health { problems, ..Health::default() };
-        let json = serde_json::to_string(&HealthView::from(health.clone())).unwrap();
-        let older: Health = serde_json::from_str(&json).unwrap();
-        assert_eq!(older.problems.last().unwrap().kind, ProblemKind::PayoutsStopped);
-        let of_version_9 = HealthView::from(health.clone()).problems_of_version_9;
-        assert_eq!(of_version_9.last().unwrap().kind, ProblemKind::RefundsUncovered);
-        let of_version_10 = HealthView::from(health.clone()).problems_of_version_10;
-        assert_eq!(of_version_10.last().unwrap().kind, ProblemKind::CertificateRejected);
-        assert_eq!(Health::from(serde_json::from_str::<HealthView>(&json).unwrap()), health);
+    fn a_command_reads_all_problems_of_the_last_release() {
+        let one = |kind| json!([{ "node_id": 1, "kind": kind, "message": "" }]);
+        let sent = json!({
+            "problems": one("disk_hangs"), "problems_of_version_9": one("writes_fail"),
+            "problems_of_version_10": one("link_fails"), "problems_of_version_11": one("events_lost"),
+            "round_trip_ms": {},
+        });
+        let health = Health::from(serde_json::from_value::<HealthView>(sent).unwrap());
+        let kinds: Vec<_> = health.problems.iter().map(|problem| problem.kind.name()).collect();
+        assert_eq!(kinds, ["disk_hangs", "writes_fail", "link_fails", "events_lost"]);
     }
 }

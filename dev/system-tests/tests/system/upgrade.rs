@@ -106,7 +106,7 @@ async fn there_is_no_way_back(cluster: &mut Cluster, newcomer: &std::path::Path)
     // A joining node with an old build is rejected, too.
     let first = cluster.members[0].operator.to_string();
     let (code, line) = serve(newcomer, &["--join", &first]);
-    assert!(code == Some(9) && line.contains(&format!("the cluster is at version {NEXT}")), "{code:?}: {line}");
+    assert!(code == Some(9) && line.contains(&format!("the cluster needs version {NEXT}")), "{code:?}: {line}");
     cluster.restart(1).expect("starts");
     cluster.wait_for_voters().await.expect("the newer build is at home there");
     let audit = holdfast(&["audit", "verify", "--operator", &first]);

@@ -18,7 +18,6 @@ pub const PROPOSE_SHOWN: u8 = 15;
 pub const SNAPSHOT_CHUNK: u8 = 10;
 pub const SNAPSHOT_END: u8 = 11;
 pub const SNAPSHOT_RESUME: u8 = 17;
-pub const PROBLEMS: u8 = 18;
 
 pub struct Request {
     /// The id of the node that it is sent to.

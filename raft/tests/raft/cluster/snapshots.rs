@@ -97,23 +97,22 @@ async fn a_snapshot_arrives_over_a_link_that_breaks_after_every_chunk() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_failing_snapshot_is_a_problem_until_it_arrives_also_at_a_build_that_cannot_resume() {
+async fn a_failing_snapshot_is_a_problem_until_it_arrives() {
     let network = FilteredNetwork::default();
     let mut cluster = purged(&network).await;
-    let older_build = |chunk: fn() -> Fate| {
+    let treat_chunks = |chunk: fn() -> Fate| {
         network.filter(move |request| match request.method {
-            SNAPSHOT_RESUME => Fate::Responds(Err(PeerFailure::UnknownMethod(SNAPSHOT_RESUME))),
             SNAPSHOT_CHUNK => chunk(),
             _ => Fate::Arrives,
         })
     };
-    older_build(|| Fate::Responds(Err(PeerFailure::Other("no space left".into()))));
+    treat_chunks(|| Fate::Responds(Err(PeerFailure::Other("no space left".into()))));
     let late = cluster.join().await;
     until("the leader has a problem", async || !cluster.node(0).problems().is_empty()).await;
     let problem = cluster.node(0).problems().remove(0);
     assert_eq!((problem.node_id, problem.kind), (cluster.node(late).status().node_id, ProblemKind::SnapshotFails));
     assert!(problem.message.ends_with("no space left"), "{problem:?}");
-    older_build(|| Fate::Arrives);
+    treat_chunks(|| Fate::Arrives);
     cluster.wait_for_voters(late, 2).await;
     assert_eq!(cluster.node(late).health().await.problems, []);
 }

@@ -1,20 +1,15 @@
 //! Leadership goes only to a voter that can serve, and leaves one that cannot.
 
-use std::sync::LazyLock;
 use std::time::Duration;
 
-use bytes::Bytes;
 use holdfast_ledger::command::{Actor, Command, Submitted};
-use holdfast_ledger::version::Versions;
 use holdfast_measure::wait::until;
 use holdfast_raft::disk::Latency;
-use holdfast_raft::format;
 use holdfast_raft::membership_plan::{Change, ChangeRefusal};
-use holdfast_raft::node::{ManageError, Problem, Start, Unavailable};
+use holdfast_raft::node::{ManageError, Start, Unavailable};
 use holdfast_raft::types::NodeId;
 use tokio::time::sleep;
 
-use super::filtered::{Fate, FilteredNetwork, PROBLEMS};
 use super::harness::{Cluster, Environment, put, quick, sign_up};
 
 const LEADER: usize = 0;
@@ -24,19 +19,9 @@ const THIRD: usize = 2;
 const A_WHILE: Duration = Duration::from_secs(20);
 const HOUR_MS: u64 = 3_600_000;
 
-/// Starts three voters at cluster version 9. Their builds know the versions up to `max`.
-async fn three_at_version_9(network: &FilteredNetwork, max: u8) -> Cluster {
-    let mut cluster = Cluster::none(Environment::Filtered(network.clone(), Vec::new()), quick());
-    cluster.add();
-    cluster.versions[LEADER].max = 9;
-    cluster.start(LEADER, Start::Bootstrap).await.unwrap();
-    until("the version is set", async || cluster.node(LEADER).cluster_version() == 9).await;
-    cluster.stop(LEADER).await;
-    cluster.versions[LEADER].max = max;
-    cluster.restart(LEADER).await;
-    cluster.join().await;
-    cluster.join().await;
-    cluster.versions.fill(Versions { max, ..Versions::SHIPPED });
+/// Starts three voters, of which the first one leads.
+async fn three() -> Cluster {
+    let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     sleep(A_WHILE).await;
     cluster.wait_for_voters(LEADER, 3).await;
     assert_eq!(cluster.leader().await, LEADER);
@@ -59,7 +44,7 @@ async fn prefer(cluster: &Cluster, at: usize) {
 
 /// Returns a cluster in which one voter has received the whole log, and needs a minute or more to apply it.
 async fn with_a_voter_that_applies() -> Cluster {
-    let mut cluster = three_at_version_9(&FilteredNetwork::default(), Versions::SHIPPED.max).await;
+    let mut cluster = three().await;
     cluster.stop(UNFIT).await;
     for number in 0..300 {
         put(cluster.node(LEADER), &format!("user-{number}")).await;
@@ -77,8 +62,8 @@ async fn with_a_voter_that_applies() -> Cluster {
 }
 
 /// Returns a cluster in which one voter is down, and another has restarted with a wrong clock.
-async fn with_a_voter_without_the_time(network: &FilteredNetwork, max: u8) -> Cluster {
-    let mut cluster = three_at_version_9(network, max).await;
+async fn with_a_voter_without_the_time() -> Cluster {
+    let mut cluster = three().await;
     cluster.stop(THIRD).await;
     cluster.stop(UNFIT).await;
     cluster.ahead_ms[UNFIT] = HOUR_MS;
@@ -96,12 +81,6 @@ async fn lose_the_time(cluster: &mut Cluster) {
     cluster.stop(LEADER).await;
     cluster.restart(LEADER).await;
     cluster.leader().await;
-}
-
-/// Makes all nodes report their problems as the builds before version 10 do.
-fn report_no_fitness(network: &FilteredNetwork) {
-    static REPORT: LazyLock<Bytes> = LazyLock::new(|| format::encode(&Vec::<Problem>::new()));
-    network.filter(|request| if request.method == PROBLEMS { Fate::Responds(Ok(&REPORT[..])) } else { Fate::Arrives });
 }
 
 /// Makes the unfit voter lead, because there is no other, and asserts that it hands leadership back for good.
@@ -146,7 +125,7 @@ async fn a_leader_that_still_applies_the_log_hands_over() {
 
 #[tokio::test(start_paused = true)]
 async fn a_voter_without_the_time_gets_no_transfer() {
-    let cluster = with_a_voter_without_the_time(&FilteredNetwork::default(), Versions::SHIPPED.max).await;
+    let cluster = with_a_voter_without_the_time().await;
     let (before, node_id) = (term(&cluster), id(&cluster, UNFIT));
     prefer(&cluster, UNFIT).await;
     let refusal = ChangeRefusal::NoTime { node_id };
@@ -158,30 +137,15 @@ async fn a_voter_without_the_time_gets_no_transfer() {
 
 #[tokio::test(start_paused = true)]
 async fn a_leader_without_the_time_hands_over_to_a_voter_that_has_it() {
-    assert_hands_back(&with_a_voter_without_the_time(&FilteredNetwork::default(), Versions::SHIPPED.max).await).await;
+    assert_hands_back(&with_a_voter_without_the_time().await).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn leadership_stays_where_it_is_while_no_voter_has_the_time() {
-    let mut cluster = with_a_voter_without_the_time(&FilteredNetwork::default(), Versions::SHIPPED.max).await;
+    let mut cluster = with_a_voter_without_the_time().await;
     lose_the_time(&mut cluster).await;
     let before = term(&cluster);
     sleep(A_WHILE * 3).await;
     assert_eq!(term(&cluster), before);
     assert_eq!(cluster.node(LEADER).propose(sign_up("anna")).await, Err(Unavailable::NoLeader));
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_voter_of_an_older_build_counts_as_fit_until_it_has_taken_no_write() {
-    let network = FilteredNetwork::default();
-    let mut cluster = with_a_voter_without_the_time(&network, 9).await;
-    report_no_fitness(&network);
-    assert_hands_back(&cluster).await;
-    // It has the time, so it gets leadership again.
-    assert_hands_back(&cluster).await;
-    lose_the_time(&mut cluster).await;
-    sleep(A_WHILE * 3).await;
-    let settled = term(&cluster);
-    sleep(A_WHILE * 3).await;
-    assert_eq!(term(&cluster), settled);
 }

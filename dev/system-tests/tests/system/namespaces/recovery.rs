@@ -114,7 +114,7 @@ impl Deployed {
         self.sell("with the new disk").await;
     }
 
-    /// Runs the steps of release 0.3.0, which do not wait for the pods, and then wait for a job that has failed.
+    /// Runs the steps without waiting for the pods, and then waits for a job that has failed.
     async fn restore_too_early(&mut self) {
         self.follow(APPLY).await;
         let block = &commands("## Kubernetes")[3];
