@@ -1,7 +1,8 @@
 //! Raises the cluster's version: planned first, like a membership change, and then written into the log.
 //!
 //! A version is raised only when every member, voter or learner, is reachable and runs a build that knows it. Later,
-//! joining nodes with an older build are rejected. A raise cannot be undone, so none is made automatically.
+//! joining nodes with an older build are rejected. A raise cannot be undone, so a node makes
+//! [only one by itself](crate::node::Node::become_servable).
 
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::version::Version;

@@ -13,6 +13,7 @@ mod leader;
 pub(crate) mod machine;
 pub(crate) mod notifications;
 pub mod observe;
+mod old_data;
 pub(crate) mod open_files;
 pub mod operator;
 mod payments;

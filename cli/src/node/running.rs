@@ -35,7 +35,7 @@ use crate::node::open_files::OpenFiles;
 use crate::node::operator::{self, JoinTokens};
 use crate::node::public_listener::PublicListener;
 use crate::node::settings::{Payments, Resolved};
-use crate::node::{bootstrap, keys, machine, notifications, observe, payments, service_manager};
+use crate::node::{bootstrap, keys, machine, notifications, observe, old_data, payments, service_manager};
 use crate::stop::{self, raised};
 
 /// Interval between two attempts to publish the node's key while there is no quorum.
@@ -137,8 +137,8 @@ impl Running {
         observe::routes(self.node.clone(), self.serving.clone(), metrics, relay_task.overview(), data)
     }
 
-    /// Serves clients from the time when the cluster knows the node's key until the node ends, and returns why it ends.
-    /// Calls `announce` once it serves.
+    /// Serves clients from the time when the ledger has a version that is served and knows the node's key, until the
+    /// node ends. Returns why it ends, and calls `announce` once it serves.
     pub async fn serve_clients(
         &self,
         public: PublicListener,
@@ -148,20 +148,34 @@ impl Running {
         mut stopped: Pin<&mut impl Future<Output = ()>>,
         announce: impl FnOnce(&Addresses),
     ) -> Result<End, Failure> {
+        let Resolved { backups, data, digest_file, .. } = &self.settings;
+        let status = backups.as_ref().map(|schedule| Arc::new(BackupStatus::new(schedule.interval)));
+        let start_backups = || {
+            let (schedule, status) = backups.clone().zip(status.clone())?;
+            Some(Backups::start(self.node.clone(), schedule, data.clone(), digest_file.is_some(), status))
+        };
+        if backups.is_some() {
+            self.node.note_backup_store();
+        }
+        // Only old data starts the backups this early. A new cluster has nothing to back up before it has a key.
+        let started = OnceLock::new();
+        let prepare = async {
+            let backups = || started.get_or_init(start_backups).as_ref();
+            old_data::raise(&self.node, &public, self.addresses.operator, backups).await?;
+            publish(&self.node, &secrets.signing).await;
+            Ok::<_, Failure>(())
+        };
         tokio::select! {
             biased;
             end = self.ended(stopped.as_mut()) => return Ok(end),
-            () = publish(&self.node, &secrets.signing) => {}
+            prepared = prepare => prepared?,
         }
         let Secrets { signing, payments, notifications } = secrets;
-        let app = self.api.get_or_init(|| self.app(signing, relay_task.overview())).clone();
+        let app = self.api.get_or_init(|| self.app(signing, relay_task.overview(), status.clone())).clone();
         let routes = holdfast_web::router(app.clone());
         // The built-in sandbox provider serves its own 3-D Secure page.
         let pages = self.sandbox.clone().map_or_else(Router::new, sandbox_server::bank).merge(routes.clone());
-        let Resolved { backups, data, digest_file, .. } = &self.settings;
-        let backups = backups.clone().zip(app.settings.backups.clone()).map(|(schedule, status)| {
-            Backups::start(self.node.clone(), schedule, data.clone(), digest_file.is_some(), status)
-        });
+        let backups = started.into_inner().unwrap_or_else(start_backups);
         if let Some(backups) = &backups {
             tokio::select! {
                 biased;
@@ -245,13 +259,13 @@ impl Running {
         Ok(tasks)
     }
 
-    fn app(&self, key: SigningKey, events: Option<Arc<Overview>>) -> App {
+    fn app(&self, key: SigningKey, events: Option<Arc<Overview>>, backups: Option<Arc<BackupStatus>>) -> App {
         let settings = &self.settings;
         let settings = holdfast_api::Settings {
             own_url: self.addresses.url.clone(),
             flags: settings.shop.clone(),
             password_cost: settings.password_cost,
-            backups: settings.backups.as_ref().map(|schedule| Arc::new(BackupStatus::new(schedule.interval))),
+            backups,
             trusted_proxies: settings.trusted_proxies.clone(),
             rate_limits: settings.rate_limits.clone(),
             events,

@@ -30,6 +30,7 @@ mod guests;
 mod imported;
 mod links;
 mod lost_charges;
+mod old_prices;
 mod operators;
 mod orders;
 mod organisers;
@@ -100,6 +101,7 @@ pub use links::{
 pub use lost_charges::{
     WATCHED_CHARGES_MAX, last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled, watched_lost_charges,
 };
+pub use old_prices::possible_concessions;
 pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
     payments_troubled, sales_of_seller, users_by_email,

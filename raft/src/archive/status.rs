@@ -76,6 +76,11 @@ impl ArchiveStatus {
         self.leading().as_ref()?.failure.clone()
     }
 
+    /// Returns whether this leader has found or begun the archive, which then continues any later backup.
+    pub fn has_begun(&self) -> bool {
+        self.leading().as_ref().is_some_and(|leading| leading.complete_index.is_some())
+    }
+
     /// Returns whether no backup leads to the newest segments. The owner must then make one.
     pub fn needs_backup(&self) -> bool {
         self.leading().as_ref().is_some_and(|leading| leading.gap.is_some())

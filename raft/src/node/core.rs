@@ -85,6 +85,8 @@ pub(crate) struct Core {
     pub(super) read_indexes: Mutex<VecDeque<(u64, u64)>>,
     /// Whether the node's owner has a backup store.
     pub(super) has_backup_store: AtomicBool,
+    /// Whether this process has begun a cluster, and is still setting its version.
+    pub(super) is_founding: AtomicBool,
     /// Bytes of new entries since the last snapshot that they caused.
     pub logged_bytes: AtomicU64,
     /// Held during a membership change, so that there is only one at a time.

@@ -121,6 +121,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         committing_ms: AtomicU64::new(0),
         read_indexes: Mutex::default(),
         has_backup_store: Default::default(),
+        is_founding: (founds && versions.max > FIRST).into(),
         logged_bytes: AtomicU64::new(0),
         members: tokio::sync::Mutex::new(()),
         partial_snapshot: Default::default(),
@@ -151,8 +152,8 @@ async fn running_elsewhere(raft: &Raft, links: &Links, own: &NodeRecord) -> Opti
     links.runs_elsewhere(id, &known, &own.peer_addr).await.then_some(known.peer_addr)
 }
 
-/// Raises a new cluster to the highest version that its founder knows. If the founder dies before that, an operator has
-/// to do it.
+/// Raises a new cluster to the highest version that its founder knows. If the founder dies before that,
+/// [`become_servable`](super::Node::become_servable) does it.
 async fn found_at(core: Arc<Core>, version: Version) {
     let command = Command::RaiseVersion { to: version, certificate: None };
     let group = Group::encode(&[Submitted { actor: Actor::System, idempotency: None, command }]);
@@ -161,6 +162,7 @@ async fn found_at(core: Arc<Core>, version: Version) {
             return;
         }
     }
+    core.is_founding.store(false, std::sync::atomic::Ordering::Relaxed);
 }
 
 /// Reads the data directory's identity, and returns the cluster and node id that it has or requests.

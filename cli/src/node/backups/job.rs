@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_raft::archive::ArchiveStatus;
 use holdfast_raft::node::Node;
+use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
 use super::client::StoreClient;
@@ -50,6 +51,9 @@ pub struct Schedule {
     /// The interval between two uploads to the log archive; `None`: there is no archive.
     pub archive_interval: Option<Duration>,
 }
+
+/// A request for a backup outside the schedule, which gets the result.
+pub type Request = oneshot::Sender<Result<(), Failure>>;
 
 struct Job {
     node: Node,
@@ -93,7 +97,7 @@ pub fn target(node: &Node, schedule: &Schedule, data: &Path) -> Target {
 /// Makes or drills backups until it is dropped or the node is stopped. Drills restore into a directory below `data`.
 pub async fn run(
     node: Node,
-    schedule: Schedule,
+    (schedule, mut requests): (Schedule, mpsc::Receiver<Request>),
     data: PathBuf,
     GuardedStore { store, guard }: GuardedStore,
     health: Health,
@@ -123,6 +127,10 @@ pub async fn run(
     loop {
         let drilled = tokio::select! {
             biased;
+            Some(request) = requests.recv() => {
+                let _ = request.send(job.back_up().await);
+                None
+            }
             Some(Ok(drilled)) = job.drilling.join_next() => Some(drilled),
             () = tokio::time::sleep(interval.min(SURVEY_INTERVAL)) => None,
             () = backup_needed(&job.archive, job.gap_backoff_ends) => None,
@@ -161,7 +169,8 @@ impl Job {
         let is_wanted = self.health.has_failed(Cause::Backup) || self.needs_replacement();
         let is_urgent = self.archive.needs_backup() || self.leads() && is_wanted;
         if self.is_backup_due() || is_urgent && Instant::now() >= self.gap_backoff_ends {
-            self.back_up().await;
+            // A failure is reported as a problem.
+            let _ = self.back_up().await;
             is_readable = self.survey().await;
         } else if self.health.has_failed(Cause::Prune) {
             self.prune().await;
@@ -230,16 +239,13 @@ impl Job {
     }
 
     /// Makes a backup and removes old ones.
-    async fn back_up(&mut self) {
+    async fn back_up(&mut self) -> Result<(), Failure> {
         let began = Instant::now();
         self.attempted = Some(began);
         let copied = self.copy().await;
         let backoff = if copied.is_ok() { GAP_BACKOFF } else { SURVEY_INTERVAL };
         self.gap_backoff_ends = Instant::now() + backoff.min(self.schedule.interval);
-        let name = match copied {
-            Ok(name) => name,
-            Err(failure) => return self.health.backup_failed(&failure),
-        };
+        let name = copied.inspect_err(|failure| self.health.backup_failed(failure))?;
         if self.survey.failed_drill().is_some() {
             // Without new entries, the backup has the name of the one that it replaces.
             (self.replaced, self.drilled) = (Some(began), None);
@@ -249,6 +255,7 @@ impl Job {
         metrics::gauge!("holdfast_backup_seconds").set(began.elapsed().as_secs_f64());
         tracing::info!(backup = %name, seconds = began.elapsed().as_secs(), "the state is backed up");
         self.prune().await;
+        Ok(())
     }
 
     async fn prune(&self) {

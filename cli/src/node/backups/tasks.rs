@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_api::app::store_contact;
 use holdfast_raft::archive::{ArchiveStatus, Archiver};
 use holdfast_raft::node::Node;
-use tokio::sync::oneshot;
+use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
 use super::client::StoreClient;
@@ -15,9 +15,12 @@ use super::health::Health;
 use super::job::{self, Schedule};
 use super::rollback::{GuardedStore, RollbackGuard};
 use super::steps::Target;
+use crate::failure::Failure;
 
 /// The timeout of the archiver's requests. A request that hangs delays all later segments.
 const ARCHIVE_TIMEOUT: Duration = Duration::from_secs(20);
+/// The interval at which a backup outside the schedule checks whether the log archive has begun.
+const ARCHIVE_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The timeout of a request for the cluster's notice. A request that hangs delays the stop of a replaced node.
 const NOTICE_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a starting node waits for the first response of its store before it serves.
@@ -33,6 +36,7 @@ pub struct Backups {
     stop: oneshot::Sender<()>,
     guard: Arc<RollbackGuard>,
     archive: ArchiveStatus,
+    requests: mpsc::Sender<job::Request>,
 }
 
 impl Backups {
@@ -62,16 +66,37 @@ impl Backups {
         others.spawn(guard.clone().follow_notices(store.another(NOTICE_TIMEOUT)));
         others.spawn(guard.clone().read_for_sales(store.another(store_contact::ATTEMPT_TIMEOUT)));
         others.spawn(guard.clone().check_with_first_quorum());
+        let (requests, requested) = mpsc::channel(1);
         others.spawn(job::run(
             node,
-            schedule,
+            (schedule, requested),
             data,
             GuardedStore { store, guard: guard.clone() },
             health,
             archive.clone(),
             status,
         ));
-        Backups { others, archiver, stop, guard, archive }
+        Backups { others, archiver, stop, guard, archive, requests }
+    }
+
+    /// Makes a backup outside the schedule. Fails unless the store has shown that the node was neither put back nor
+    /// replaced.
+    pub async fn back_up_now(&self) -> Result<(), Failure> {
+        self.await_comparison().await;
+        self.guard.check().await?;
+        // An archive that began after this backup would not continue it.
+        let begun = async {
+            while !self.archiver.is_empty() && !self.archive.has_begun() {
+                tokio::time::sleep(ARCHIVE_POLL_INTERVAL).await;
+            }
+        };
+        if tokio::time::timeout(ARCHIVE_TIMEOUT, begun).await.is_err() {
+            return Err(Failure::failed(self.archive.failure().unwrap_or("the log archive has not begun".into())));
+        }
+        let (request, result) = oneshot::channel();
+        // A schedule that has ended drops the request.
+        let _ = self.requests.send(request).await;
+        result.await.unwrap_or_else(|_| Err(Failure::failed("this node makes no more backups")))
     }
 
     /// Waits for the comparison with the store, unless that does not respond. If the comparison fails, it is repeated

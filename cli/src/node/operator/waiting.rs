@@ -20,7 +20,7 @@ use tokio::sync::{mpsc, watch};
 use super::authorize::Access;
 use super::error_response::{ErrorResponse, retry_after};
 use crate::failure::Failure;
-use crate::node::public_listener::{PublicListener, shared};
+use crate::node::public_listener::{PublicListener, not_ready, shared};
 use crate::node::settings::{JOIN_ADDRESSES_MAX, host_and_port};
 use crate::stop::raised;
 
@@ -71,7 +71,7 @@ pub async fn wait(
         access.guard(operator_routes(Waiting { view, orders })),
         raised(stopping.clone()),
     );
-    let public = public.shared().map_err(to_failure)?.serve(public_routes(), raised(stopping));
+    let public = public.shared().map_err(to_failure)?.serve(not_ready(|| NOT_READY.into()), raised(stopping));
     let served = tokio::spawn(async move { tokio::join!(operator, public) });
     let order = ordered.recv().await;
     stop.send_replace(true);
@@ -89,14 +89,6 @@ fn operator_routes(waiting: Waiting) -> Router {
             (StatusCode::SERVICE_UNAVAILABLE, retry_after(StatusCode::SERVICE_UNAVAILABLE), Json(body))
         })
         .with_state(waiting)
-}
-
-fn public_routes() -> Router {
-    let not_ready = || async {
-        let status = StatusCode::SERVICE_UNAVAILABLE;
-        (status, retry_after(status), NOT_READY)
-    };
-    Router::new().route("/livez", get(|| async { "ok\n" })).fallback(not_ready)
 }
 
 /// `POST /cluster/order`: accepts the instruction.
