@@ -20,6 +20,14 @@ wanted() {
     kube get statefulset holdfast --output 'jsonpath={.status.updateRevision}'
 }
 
+# Fails below cluster version 11, where a new pod would not become ready before all others are new too.
+check_version() {
+    kube exec deployment/operator -- holdfast cluster status --json | grep -qE '"version":([1-9]|10)[,}]' || return 0
+    echo "the cluster is below version 11, so its nodes cannot be replaced one by one. Back up, and replace them all at once:" \
+        "kubectl --namespace $namespace delete pods --selector $nodes" >&2
+    exit 1
+}
+
 # Fails if a member of the cluster has no pod. Kubernetes cannot know that such a voter is down.
 check_members() {
     pods=$(kube get statefulset holdfast --output 'jsonpath={.spec.replicas}')
@@ -51,6 +59,7 @@ while :; do
         --output 'jsonpath={range .items[*]}{.metadata.name}{"\n"}{end}')
     [ -n "$old" ] || break
     for pod in $old; do
+        check_version
         check_members
         # A refusal names its reason. The next pod may be the one that is down, and that one may go.
         if evict "$pod"; then

@@ -16,7 +16,10 @@ case "$*" in
 'get statefulset holdfast --output jsonpath={.status.observedGeneration}') echo 2 ;;
 'get statefulset holdfast --output jsonpath={.status.updateRevision}') echo new ;;
 'get statefulset holdfast --output jsonpath={.spec.replicas}') find "$PODS" -type f | wc -l ;;
-'exec deployment/operator -- holdfast cluster status --json') seq "${MEMBERS:-3}" | sed 's/.*/{"peer_addr":"holdfast-&"}/' ;;
+'exec deployment/operator -- holdfast cluster status --json')
+    seq "${MEMBERS:-3}" | sed 's/.*/{"peer_addr":"holdfast-&"}/'
+    echo "{\"version\":${VERSION:-11}}"
+    ;;
 'get pods --selector '*'component=node,controller-revision-hash!=new --output '*) grep -l '^old' "$PODS"/* | sed 's|.*/||' || true ;;
 'create --raw /api/v1/namespaces/holdfast/pods/'*'/eviction --filename -')
     pod=${3#*/pods/}
