@@ -51,8 +51,7 @@ struct Head {
     opens_at_ms: u64,
     passes: usize,
     closures: u32,
-    /// Older nodes have one draw, and do not say so.
-    draws: Option<u32>,
+    draws: u32,
 }
 
 #[derive(Deserialize)]
@@ -89,7 +88,7 @@ pub async fn run(RoomCommand::Verify(args): RoomCommand) -> Result<(), Failure> 
     let client = Client::new(&[url.trim_end_matches("/api").to_string()], TIMEOUT)?;
     let last = Record::fetch(&client, show, None).await?;
     let (mut records, closures) = (Vec::new(), last.head.closures);
-    for draw in 1..last.head.draws.unwrap_or(1) {
+    for draw in 1..last.head.draws {
         records.push(Record::fetch(&client, show, Some(draw)).await?);
     }
     let mut violations: Vec<String> = records.iter().chain([&last]).flat_map(Record::violations).collect();

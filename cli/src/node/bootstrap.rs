@@ -39,13 +39,9 @@ pub async fn offer(node: &Node) -> Result<Option<String>, Unavailable> {
     propose_token(node, |token_hash| Command::SetBootstrapToken { token_hash }).await
 }
 
-/// Makes a token for one more administrator. `None` if the cluster's version is too low.
+/// Makes a token for one more administrator. `None` if the ledger rejects it.
 pub async fn force(node: &Node) -> Result<Option<String>, Unavailable> {
-    let command = |token_hash| Command::ForceClaimToken { token_hash, tagged: Default::default() };
-    if command(Vec::new().into()).properties().needs > node.cluster_version() {
-        return Ok(None);
-    }
-    propose_token(node, command).await
+    propose_token(node, |token_hash| Command::ForceClaimToken { token_hash, tagged: Default::default() }).await
 }
 
 async fn propose_token(node: &Node, command: fn(Secret<Vec<u8>>) -> Command) -> Result<Option<String>, Unavailable> {

@@ -31,12 +31,12 @@ const IN_HAND_MAX: usize = 2_048;
 /// The interval at which a node checks that the ledger has its statement.
 const STATEMENT_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Records for the cluster that payments are taken elsewhere, as soon as its version allows. Never returns.
+/// Records for the cluster that payments are taken elsewhere. Never returns.
 pub async fn state_elsewhere(node: Node) {
     let command = Command::RecordPaymentsElsewhere;
     loop {
         let is_missing = node.read(Consistency::Stale, |state| Ok(!state.deployment()?.payments_elsewhere)).await;
-        if is_missing == Ok(true) && command.properties().needs <= node.cluster_version() {
+        if is_missing == Ok(true) {
             // A failure is retried after the interval.
             let _ = node.propose(Submitted { actor: Actor::System, idempotency: None, command: command.clone() }).await;
         }

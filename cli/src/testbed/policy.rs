@@ -53,7 +53,7 @@ impl PolicyChange {
 /// Lets anybody sell in a cluster that this process has started, also once it is live.
 pub async fn let_anybody_sell(cluster: &Cluster) -> Result<(), Failure> {
     let operators = Operators::started_here(&[cluster.members[0].operator.to_string()], RESPONSE_TIMEOUT)?;
-    // A benchmark may run an older release, which has no such rule and needs none.
+    // A benchmark may run release 0.7.0, which has no such rule and needs none.
     if exchange(&operators, Method::GET, None).await?.get("sellers").is_some() {
         exchange(&operators, Method::PUT, Some(&json!({ "sellers": "anybody" }))).await?;
     }

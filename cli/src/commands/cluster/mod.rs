@@ -228,8 +228,7 @@ async fn make(operators: &Operators, how: &ChangeOptions, change: Change) -> Res
     print_result(how, &plan, true, after)
 }
 
-/// Takes a member out of the load balancers, and waits for its drain time. One that is down, or a cluster of an older
-/// build, is removed without that.
+/// Takes a member out of the load balancers, and waits for its drain time. One that is down is removed without that.
 async fn drain(operators: &Operators, how: &ChangeOptions, node_id: u64) {
     let draining = operators.request_first::<Draining>("/cluster/drain", Some(&Drain { node_id })).await;
     let wait = Duration::from_millis(draining.map_or(0, |(_, draining)| draining.wait_ms));

@@ -88,9 +88,10 @@ pub async fn standing(reach: &OperatorArgs) -> Result<Plan, Failure> {
     }
 }
 
-/// Returns the problems that any of the nodes reports, each once. Nodes of an older build report none.
+/// Returns the problems that any of the nodes reports, each once.
 pub async fn problems(reach: &OperatorArgs) -> Vec<Problem> {
     let Ok(operators) = Operators::with_timeout(reach, HEALTH_WAIT) else { return Vec::new() };
+    // A node of release 0.7.0 leaves most kinds out without `?all`.
     let query = |address| operators.request_at::<HealthView>(address, "/cluster/health?all", None::<&Value>);
     let reports = join_all(operators.addresses.iter().map(|address| query(address)));
     let (reports, nodes) = tokio::join!(reports, leaderless::responding_nodes(&operators));
@@ -102,7 +103,7 @@ pub async fn problems(reach: &OperatorArgs) -> Vec<Problem> {
     problems
 }
 
-/// Returns the spares as the first node that responds finds them. Nodes of an older build report none.
+/// Returns the spares as the first node that responds finds them.
 pub async fn spares(reach: &OperatorArgs) -> Vec<Spare> {
     let Ok(operators) = Operators::with_timeout(reach, HEALTH_WAIT) else { return Vec::new() };
     let query = |address| operators.request_at::<Vec<Spare>>(address, "/cluster/spares", None::<&Value>);
@@ -126,10 +127,10 @@ mod tests {
     fn an_entry_that_cannot_be_applied_is_a_problem_of_its_node() {
         let mut status = json!({
             "node_id": 3, "cluster_id": "", "leader": null, "term": 1, "last_log_index": 50, "committed_index": 50,
-            "applied_index": 49, "members": [], "ready": false, "version": 9, "build": Build::of(Versions::SHIPPED),
+            "applied_index": 49, "members": [], "ready": false, "version": 11, "second_cluster": false, "build": Build::of(Versions::SHIPPED),
         });
         let problem = |status: &Value| stopped_at_entry(&serde_json::from_value(status.clone()).unwrap());
-        assert_eq!(problem(&status), None, "release 0.5.0 has no such field");
+        assert_eq!(problem(&status), None);
         status["fault"] = "applying entry 50 broke an invariant".into();
         let line = show::problem(&problem(&status).unwrap());
         assert!(["node 3", "entry 50", "cluster recover"].iter().all(|part| line.contains(part)), "{line}");

@@ -22,8 +22,6 @@ struct Progress {
     added: u64,
     left: u64,
     categories: Vec<Category>,
-    /// Nodes of release 0.2.0 omit it.
-    #[serde(default)]
     moved: u64,
     notes: Vec<String>,
 }

@@ -45,7 +45,7 @@ fn body(args: &ImportArgs, bytes: &[u8]) -> Result<Value, Failure> {
     let sales = &args.sales;
     let mut leave_out: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     sales.leave_out.iter().for_each(|(column, word)| leave_out.entry(column).or_default().push(word));
-    let newer = [
+    let optional = [
         ("source", json!(sales.source)),
         ("undo", json!(sales.undo.then_some(true))),
         ("expectedTickets", json!(sales.expected_tickets)),
@@ -57,8 +57,8 @@ fn body(args: &ImportArgs, bytes: &[u8]) -> Result<Value, Failure> {
         ("sheet", json!(sales.sheet)),
         ("headerLine", json!(sales.header_line)),
     ];
-    // Older nodes reject these fields.
-    for (name, value) in newer.into_iter().filter(|(_, value)| ![json!(null), json!({}), json!([])].contains(value)) {
+    for (name, value) in optional.into_iter().filter(|(_, value)| ![json!(null), json!({}), json!([])].contains(value))
+    {
         body[name] = value;
     }
     Ok(body)

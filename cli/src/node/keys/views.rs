@@ -12,8 +12,7 @@ pub struct KeysView {
     /// Keys that signed on this node before and are not retired yet.
     pub replaced: Vec<ReplacedView>,
     pub keys: Vec<KeyView>,
-    /// The valid keys of the services. Release 0.5.0 sends none.
-    #[serde(default)]
+    /// The valid keys of the services.
     pub service_keys: Vec<ServiceKeyView>,
 }
 

@@ -31,6 +31,6 @@ pub async fn force(State(node): State<Node>) -> Result<Json<ClaimTokenView>, Rej
         None => bootstrap::force(&node).await?,
         first => first,
     };
-    let too_low = || Rejected::for_good("--force needs cluster version 10: run `holdfast cluster raise` first");
-    Ok(Json(ClaimTokenView { token: token.ok_or_else(too_low)? }))
+    let rejected = || Rejected::for_good("the ledger has rejected the token: see the node's log");
+    Ok(Json(ClaimTokenView { token: token.ok_or_else(rejected)? }))
 }

@@ -56,11 +56,9 @@ pub async fn put(
         let edit = Edit::ShowPolicy { approval_required: None, shows_per_organiser_max: None, sellers };
         commands.push(Command::Edit { edit: Box::new(edit), tagged: Default::default() });
     }
-    let needed = commands.iter().map(|command| command.properties().needs).max().unwrap_or_default();
-    if needed > node.status().version {
-        return Err(Rejected::malformed(&format!(
-            "these rules need cluster version {needed}: raise the version first"
-        )));
+    // Older data could take some of these commands, and reject the rest.
+    if !node.is_servable() {
+        return Err(Rejected::for_good("this node does not serve yet: see `holdfast cluster status`"));
     }
     by.asks(&node, Operation::SetPolicy, None).await?;
     for command in commands {

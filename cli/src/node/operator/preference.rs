@@ -34,10 +34,6 @@ pub async fn replace(
     let Json(preferred) = body?;
     let plan = node.plan(None).await?;
     let command = Command::PreferLeaders { nodes: preferred.nodes.clone(), tagged: Default::default() };
-    let needed = command.properties().needs;
-    if needed > plan.version {
-        return Err(Rejected::for_good(&format!("this needs cluster version {needed}: `holdfast cluster raise`")));
-    }
     preferred.nodes.iter().try_for_each(|id| plan.before.voting(*id)).map_err(ManageError::Refused)?;
     by.asks(&node, Operation::SetPolicy, None).await?;
     match node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?.outcome.settled {

@@ -52,10 +52,6 @@ async fn seed(
     let changes =
         ShopSettings([(ShopSetting::PublicUrl, public_url), (ShopSetting::PublishableKey, publishable_key)].into());
     let command = Command::SetShopSettings { changes, tagged: Default::default() };
-    let needed = command.properties().needs;
-    if needed > node.status().version {
-        return Err(Rejected::for_good(&format!("this needs cluster version {needed}: `holdfast cluster raise`")));
-    }
     let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
     if let Err(refusal) = response.outcome.settled {
         return Err(Rejected::malformed(&format!("the ledger rejects this: {}", refusal.code())));

@@ -32,9 +32,8 @@ pub struct StatusView {
     #[serde(default)]
     pub peer_addr: Option<String>,
     /// Whether it has bootstrapped a cluster at an address where another cluster has a member.
-    #[serde(default)]
     pub second_cluster: bool,
-    /// Why it applies no more entries; `None` if it does, and from an older build.
+    /// Why it applies no more entries; `None` if it does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fault: Option<String>,
 }

@@ -165,12 +165,12 @@ impl<'a> Meter<'a> {
         Ok(counts)
     }
 
-    /// Returns the node's counts of rows by table. A build before 0.5.0 has none.
+    /// Returns the node's counts of rows by table.
     async fn read_rows(&self) -> Result<Counts, Failure> {
         let operators = Operators::at(&self.site.operators(), TIMEOUT)?;
         let response = operators.request_first::<Vec<(Table, [u64; 2])>>("/debug/rows", None::<&Value>).await;
         let mut counts = Counts::default();
-        for (table, rows) in response.map(|(_, tables)| tables).unwrap_or_default() {
+        for (table, rows) in response?.1 {
             counts.add_each([Quantity::ReadFrom(table), Quantity::WrittenTo(table)], rows);
             counts.add_each([Quantity::RowsRead, Quantity::RowsWritten], rows);
         }

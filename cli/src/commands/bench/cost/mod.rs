@@ -47,7 +47,7 @@ fn interval(stage: Stage) -> Duration {
 /// Count the instructions, allocations, commands and requests of one lock and one purchase (needs Valgrind, strace and cc)
 #[derive(Debug, Args)]
 pub struct CostArgs {
-    /// The program to measure, such as an older release [default: this one]
+    /// The program to measure, such as the last release [default: this one]
     #[arg(long, value_name = "FILE")]
     holdfast: Option<PathBuf>,
     /// Buyers, one after the other

@@ -44,7 +44,7 @@ pub struct SaleArgs {
     /// Instances of the payments service
     #[arg(long, default_value_t = 1, value_name = "N", value_parser = value_parser!(u32).range(1..=9))]
     pub payments: u32,
-    /// The program of the nodes and services, such as an older release [default: this one]
+    /// The program of the nodes and services, such as the last release [default: this one]
     #[arg(long, value_name = "FILE")]
     pub holdfast: Option<PathBuf>,
     /// Put a waiting room before each load. Those who still wait in it 15 seconds after the load give up

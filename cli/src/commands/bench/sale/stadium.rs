@@ -45,10 +45,8 @@ pub async fn publish_in_sections(
     let profile =
         json!({ "name": "Stadium Events", "address": "1 Stadium Road\nSpringfield", "taxNumber": "US-123456" });
     let saved = site.client.send(ApiRequest::put("/api/organisers/me", profile).by(&organiser.account)).await?;
-    // With a profile, each purchase has a receipt. Release 0.2.0 has neither.
-    if saved.status != 404 {
-        saved.expect(200, "the organiser's profile")?;
-    }
+    // With a profile, each purchase has a receipt.
+    saved.expect(200, "the organiser's profile")?;
     let send = async |path: String, body: Option<Value>| post(&site.client, &organiser.account, &path, body).await;
     let show = json!({
         "name": format!("Tour {name}"), "venue": "Stadium", "timeZone": "UTC", "startsAt": "2099-06-01T19:00:00Z",
