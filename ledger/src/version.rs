@@ -335,6 +335,10 @@ features! {
     ShopIds = 12,
     /// Stored events stay longer while their emails wait, and a restore begins their retention again.
     RestoredEvents = 12,
+    /// One order has chosen seats and standing tickets or add-ons.
+    MixedChoices = 12,
+    /// A party that is larger than a standing category cannot join its waiting list.
+    StandingParties = 12,
     /// An action on money or tickets can name what its caller saw.
     Expectations = 12,
     /// Staff confirm that returned money has come again, and an amount to return that is far above the total.

@@ -114,9 +114,11 @@ fn claim(state: &Ledger, id: UserId, command: &Command) -> Result<Option<Claim>,
 
 fn add_tickets(state: &Ledger, claim: &mut Claim, command: &Command) -> Result<(), StoreError> {
     if let Some(order) = OrderRequest::of(command) {
-        match order.items {
-            OrderItems::Seats(seats) => seats.iter().try_for_each(|seat| add_seat(state, claim, seat.wanted.ticket))?,
-            OrderItems::Parties(parties) => parties.iter().for_each(|it| claim.add(Some(it.show), it.quantity, false)),
+        if let OrderItems::Seats(seats) | OrderItems::Mixed(seats, _) = &order.items {
+            seats.iter().try_for_each(|seat| add_seat(state, claim, seat.wanted.ticket))?;
+        }
+        if let OrderItems::Parties(parties) | OrderItems::Mixed(_, parties) = &order.items {
+            parties.iter().for_each(|it| claim.add(Some(it.show), it.quantity, false));
         }
         return Ok(());
     }

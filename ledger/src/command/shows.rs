@@ -92,4 +92,6 @@ pub struct NewLogo {
 pub enum OrderChoice {
     Seats(Vec<WantedSeat>),
     Parties(Vec<Party>),
+    /// Seats, and quantities of their show's standing categories. Since version 12 of the cluster.
+    Mixed(Vec<WantedSeat>, Vec<Party>),
 }

@@ -372,6 +372,10 @@ impl Command {
                 since(Feature::ReceiptCorrections).audited_as(Action::CorrectReceipts, Subject::Order(*order))
             }
             ConfirmAnsweredOrder { order, .. } => since(Feature::Questions).changes(Target::Order(*order)),
+            ReplaceOrder { choice: super::OrderChoice::Mixed(..), .. }
+            | PlaceAtStandardPrices { choice: super::OrderChoice::Mixed(..), .. } => {
+                since(Feature::MixedChoices).begins()
+            }
             ReplaceOrder { .. } => since(Feature::ReplacedOrders).begins(),
             PreferLeaders { .. } => since(Feature::PreferredLeaders).audited_as(Action::SetPolicy, Subject::Cluster),
             UndoImport { .. } => since(Feature::ImportFiles).begins(),

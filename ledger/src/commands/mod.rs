@@ -80,6 +80,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             let request = OrderRequest::of(command).expect("these commands place an order");
             let place = |entry: &mut Entry<S>| match &request.items {
                 OrderItems::Seats(seats) => orders::place_order::run(entry, caller, seats, &request),
+                OrderItems::Mixed(seats, parties) => {
+                    orders::place_mixed_order::run(entry, caller, seats, parties, &request)
+                }
                 OrderItems::Parties(parties) => orders::place_best_order::run(entry, caller, parties, &request),
             };
             if request.replaces {

@@ -24,6 +24,18 @@ pub enum OrderItems<'a> {
     Seats(Cow<'a, [WantedSeat]>),
     /// Quantities, for which the ledger chooses the tickets.
     Parties(Cow<'a, [Party]>),
+    /// Chosen seats, and quantities of their show's standing categories. Such an order always replaces unpaid ones.
+    Mixed(Cow<'a, [WantedSeat]>, Cow<'a, [Party]>),
+}
+
+impl OrderItems<'_> {
+    fn into_choice(self) -> OrderChoice {
+        match self {
+            OrderItems::Seats(seats) => OrderChoice::Seats(seats.into_owned()),
+            OrderItems::Parties(parties) => OrderChoice::Parties(parties.into_owned()),
+            OrderItems::Mixed(seats, parties) => OrderChoice::Mixed(seats.into_owned(), parties.into_owned()),
+        }
+    }
 }
 
 impl<'a> OrderRequest<'a> {
@@ -42,6 +54,7 @@ impl<'a> OrderRequest<'a> {
                 let items = match choice {
                     OrderChoice::Seats(seats) => OrderItems::Seats(seats.into()),
                     OrderChoice::Parties(parties) => OrderItems::Parties(parties.into()),
+                    OrderChoice::Mixed(seats, parties) => OrderItems::Mixed(seats.into(), parties.into()),
                 };
                 (items, code.as_deref())
             }
@@ -60,18 +73,15 @@ impl<'a> OrderRequest<'a> {
 
     /// Returns the command to store. Seats without a named price need no code, so it is left out for them.
     pub fn into_command(self) -> Command {
+        let tagged = Default::default();
         match (self.items, self.code.map(Secret::from)) {
-            (items, code) if self.replaces || self.has_standard_prices => {
-                let choice = match items {
-                    OrderItems::Seats(seats) => OrderChoice::Seats(seats.into_owned()),
-                    OrderItems::Parties(parties) => OrderChoice::Parties(parties.into_owned()),
-                };
-                let tagged = Default::default();
-                match self.has_standard_prices {
-                    true => Command::PlaceAtStandardPrices { choice, code, replaces: self.replaces, tagged },
-                    false => Command::ReplaceOrder { choice, code, tagged },
-                }
+            (items, code) if self.has_standard_prices => {
+                Command::PlaceAtStandardPrices { choice: items.into_choice(), code, replaces: self.replaces, tagged }
             }
+            (items @ OrderItems::Mixed(..), code) => {
+                Command::ReplaceOrder { choice: items.into_choice(), code, tagged }
+            }
+            (items, code) if self.replaces => Command::ReplaceOrder { choice: items.into_choice(), code, tagged },
             (OrderItems::Seats(seats), _) if seats.iter().all(|seat| seat.price_name.is_none()) => {
                 Command::PlaceOrder { tickets: seats.into_owned().into_iter().map(|seat| seat.wanted).collect() }
             }

@@ -57,7 +57,7 @@ pub fn early_refusal<S: Read>(state: &State<S>, submitted: &Submitted, now_ms: u
 pub fn refusal_of_newcomer<S: Read>(state: &State<S>, request: &OrderRequest, now_ms: u64) -> Foreseen {
     match &request.items {
         OrderItems::Parties(parties) => refusal_of_parties(state, None, parties, request, now_ms),
-        OrderItems::Seats(seats) => {
+        OrderItems::Seats(seats) | OrderItems::Mixed(seats, _) => {
             let ids = seats.iter().take(ORDER_TICKETS_MAX).map(|seat| seat.wanted.ticket);
             let taken = ids.map(|id| taken_ticket(state, None, id, now_ms)).find_map(Result::transpose).transpose()?;
             let Some((ticket, refusal)) = taken else { return Ok(None) };
@@ -102,7 +102,7 @@ fn taken_ticket<S: Read>(
 fn refusal_of_buyer<S: Read>(state: &State<S>, buyer: UserId, request: &OrderRequest, now_ms: u64) -> Foreseen {
     let refusal = match &request.items {
         OrderItems::Parties(parties) => refusal_of_parties(state, Some(buyer), parties, request, now_ms)?,
-        OrderItems::Seats(seats) => {
+        OrderItems::Seats(seats) | OrderItems::Mixed(seats, _) => {
             let tickets: Vec<TicketId> = seats.iter().map(|seat| seat.wanted.ticket).collect();
             first_of(&tickets).map_or(Ok(None), |first| refusal_of_ticket(state, Some(buyer), first, now_ms))?
         }

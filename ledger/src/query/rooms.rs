@@ -238,7 +238,7 @@ pub fn shows_locked_by<S: Read>(state: &State<S>, command: &Command) -> Result<V
     }
     let seats = match OrderRequest::of(command).map(|order| order.items) {
         Some(OrderItems::Parties(parties)) => return Ok(parties.first().map(|party| party.show).into_iter().collect()),
-        Some(OrderItems::Seats(seats)) if !at_work(Bug::OrderByIdSkipsRoom) => seats,
+        Some(OrderItems::Seats(seats) | OrderItems::Mixed(seats, _)) if !at_work(Bug::OrderByIdSkipsRoom) => seats,
         _ => return Ok(Vec::new()),
     };
     let mut shows = Vec::new();

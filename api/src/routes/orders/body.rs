@@ -55,7 +55,7 @@ impl Members for PlaceBody<'_> {}
 
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewOrderLine)]
-struct PlaceLine<'a> {
+pub struct PlaceLine<'a> {
     #[serde(borrow, rename = "ticketId")]
     #[schema(value_type = EntityId)]
     ticket_id: Raw<'a>,
@@ -119,7 +119,7 @@ pub struct Placing {
 /// The members that orders by seat and by quantity share.
 pub struct OrderOptions {
     code: Option<String>,
-    replaces: bool,
+    pub replaces: bool,
     confirms: bool,
 }
 
@@ -175,11 +175,16 @@ impl<'a> PlaceBody<'a> {
         if [ticket_id, price, max_price, version, price_name].iter().any(Option::is_some) {
             errors.add("tickets", "ambiguous", "Give either ticketId or tickets");
         }
-        if !(1..=ORDER_TICKETS_MAX).contains(&lines.len()) {
-            errors.add("tickets", "invalid", format!("Give 1 to {ORDER_TICKETS_MAX} tickets"));
-        }
-        let lines = lines.into_iter().take(ORDER_TICKETS_MAX).map(PlaceLine::read).collect::<Result<Vec<_>, _>>()?;
-        let wanted: Option<Vec<WantedSeat>> = lines.iter().map(|line| line.wanted(&mut errors)).collect();
-        errors.settle(wanted)
+        wanted_seats(&lines, errors)
     }
+}
+
+/// Reads the elements of `tickets`. Fails with these errors and the earlier ones.
+pub fn wanted_seats(lines: &[&RawValue], mut errors: FieldErrors) -> Result<Vec<WantedSeat>, ApiError> {
+    if !(1..=ORDER_TICKETS_MAX).contains(&lines.len()) {
+        errors.add("tickets", "invalid", format!("Give 1 to {ORDER_TICKETS_MAX} tickets"));
+    }
+    let lines = lines.iter().copied().take(ORDER_TICKETS_MAX).map(PlaceLine::read).collect::<Result<Vec<_>, _>>()?;
+    let wanted: Option<Vec<WantedSeat>> = lines.iter().map(|line| line.wanted(&mut errors)).collect();
+    errors.settle(wanted)
 }

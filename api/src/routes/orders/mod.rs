@@ -17,7 +17,7 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 
 use self::body::PlaceBody;
-pub use self::body::{OrderOptions, Placing, seen_price};
+pub use self::body::{OrderOptions, PlaceLine, Placing, seen_price, wanted_seats};
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};

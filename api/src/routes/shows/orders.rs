@@ -9,6 +9,7 @@ use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::{PARTIES_PER_ORDER_MAX, PARTY_MAX, PREFERRED_CATEGORIES_MAX};
 use http::HeaderMap;
 use serde::Deserialize;
+use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
 use crate::app::{App, RefusedCommand};
@@ -16,7 +17,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, contested};
 use crate::model::orders::OrderView;
-use crate::routes::orders::{OrderOptions, Placing, lock, seen_price};
+use crate::routes::orders::{OrderOptions, PlaceLine, Placing, lock, seen_price, wanted_seats};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
@@ -52,6 +53,10 @@ pub struct PartyBody<'a> {
     /// Up to 10 parties. Each gets a category of its own, and all become one order.
     #[schema(value_type = Option<Vec<OneParty>>)]
     parties: Raw<'a>,
+    /// Seats of this show that the order has too. It needs `replace`, and parties in standing categories or add-ons.
+    #[serde(borrow, default)]
+    #[schema(value_type = Option<Vec<PlaceLine>>)]
+    tickets: Option<Vec<&'a RawValue>>,
     /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
     /// whose payment is in progress stays too.
     #[schema(value_type = Option<bool>)]
@@ -94,7 +99,14 @@ impl PartyBody<'_> {
             None => self.party(show, &mut errors).map(|party| vec![party]),
             Some(_) => self.parties(show, &mut errors),
         };
-        Ok(options.placing(OrderItems::Parties(errors.settle(parties)?.into())))
+        if self.tickets.is_some() && !options.replaces {
+            errors.add("replace", "required", "An order of seats and parties needs replace: true");
+        }
+        let parties = errors.settle(parties)?.into();
+        Ok(options.placing(match &self.tickets {
+            Some(lines) => OrderItems::Mixed(wanted_seats(lines, FieldErrors::default())?.into(), parties),
+            None => OrderItems::Parties(parties),
+        }))
     }
 
     fn parties(&self, show: ShowId, errors: &mut FieldErrors) -> Option<Vec<Party>> {
@@ -105,8 +117,12 @@ impl PartyBody<'_> {
         let sent = fields::array(self.parties, PARTIES_PER_ORDER_MAX).filter(|sent| !sent.is_empty());
         let sent = errors.require(sent, "parties", "Must be 1 to 10 parties")?;
         let read = |party: PartyBody, errors: &mut FieldErrors| {
-            if party.code.or(party.parties).or(party.replace).or(party.confirm).is_some() {
-                errors.add("code", "invalid", "Give code, parties, replace and confirm once, for the whole order");
+            if party.code.or(party.parties).or(party.replace).or(party.confirm).is_some() || party.tickets.is_some() {
+                errors.add(
+                    "code",
+                    "invalid",
+                    "Give code, parties, tickets, replace and confirm once, for the whole order",
+                );
             }
             party.party(show, errors)
         };

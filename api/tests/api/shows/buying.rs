@@ -148,3 +148,19 @@ async fn a_stadium_is_added_in_one_request_and_counted_exactly() {
     assert_eq!(each(&block, "number"), (1_200..1_250).collect::<Vec<_>>());
     assert_eq!(buyer.get("/api/tickets").await.body, json!([]), "a search finds the show, and not its seats");
 }
+
+#[tokio::test(start_paused = true)]
+async fn chosen_seats_and_a_standing_party_are_one_order_that_replaces() {
+    let mut show = Show::draft(&Client::new().await, json!({})).await;
+    let stalls = show.category(json!({"name": "Stalls", "price": 30})).await;
+    show.send("POST", "/seats", json!({"segments": [segment(&stalls, "Stalls", "A", 2)]})).await;
+    let gallery = show.category(json!({"name": "Gallery", "price": 5, "capacity": 4})).await;
+    show.publish().await;
+    let mut buyer = Client::new().await;
+    let seat = buyer.get(&show.path("/seats")).await.is(200).body[0]["seats"][1]["ticketId"].clone();
+    let mut body = json!({"tickets": [{"ticketId": seat}], "parties": [{"categoryId": gallery, "quantity": 2}]});
+    rejected(&show.order(&buyer, body.clone()).await, 400, "required", Some("replace"));
+    body["replace"] = true.into();
+    let order = show.order(&buyer, body).await.is(201).body;
+    assert_eq!((&order["tickets"][0]["id"], &order["total"]), (&seat, &json!(40)));
+}

@@ -4,6 +4,7 @@ pub(super) mod cancel_order;
 pub(super) mod confirm_order;
 pub(super) mod extend_lock;
 pub(super) mod place_best_order;
+pub(super) mod place_mixed_order;
 pub(super) mod place_order;
 pub(super) mod record_email_withheld;
 pub(super) mod release_lock;

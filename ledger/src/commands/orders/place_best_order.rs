@@ -22,8 +22,8 @@ use crate::best_available::{check_quantity, choose_category};
 use crate::command::Party;
 use crate::compat::OrderRequest;
 use crate::entities::PriceAccess;
-use crate::entry::{Caller, Decided, Entry};
-use crate::id::CategoryId;
+use crate::entry::{Caller, Decided, Entry, Stop};
+use crate::id::{CategoryId, ShowId, UserId};
 use crate::limits::PARTIES_PER_ORDER_MAX;
 use crate::outcome::{Field, Refusal};
 use crate::storage::store::Write;
@@ -34,9 +34,24 @@ pub(crate) fn run<S: Write>(
     parties: &[Party],
     request: &OrderRequest,
 ) -> Decided {
+    let user = caller.user()?;
+    let (show, chosen) = choose(entry, user, parties, request)?;
+    let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
+    entry.lock_parties(user, show, &chosen, request.code, ttl_ms)
+}
+
+/// The category of each party, with the name of each ticket's price.
+type Chosen = Vec<(CategoryId, Vec<Option<String>>)>;
+
+/// Checks the stock and the prices of the parties, and returns their show and their categories.
+pub(super) fn choose<S: Write>(
+    entry: &mut Entry<S>,
+    user: UserId,
+    parties: &[Party],
+    request: &OrderRequest,
+) -> Result<(ShowId, Chosen), Stop> {
     let code = request.code;
     let has_current = request.has_current_prices(entry.state.meta.version);
-    let user = caller.user()?;
     let invalid = Refusal::Invalid { field: Field::Categories };
     let Some(id) = parties.first().map(|party| party.show) else { return Err(invalid.into()) };
     if parties.len() > PARTIES_PER_ORDER_MAX || parties.iter().any(|party| party.show != id) {
@@ -53,7 +68,7 @@ pub(crate) fn run<S: Write>(
     let show = entry.cached.shows.required(entry.state, *id.as_bytes())?;
     let categories: Vec<_> =
         ids.into_iter().filter_map(|id| Some((id, entry.cached.categories.peek(*id.as_bytes())?))).collect();
-    let mut chosen: Vec<(CategoryId, Vec<Option<String>>)> = Vec::with_capacity(parties.len());
+    let mut chosen: Chosen = Vec::with_capacity(parties.len());
     for party in parties {
         let (category, names) = choose_category(party, show, &categories, access, has_current)?;
         if chosen.iter().any(|(other, _)| *other == category) {
@@ -64,6 +79,5 @@ pub(crate) fn run<S: Write>(
     if early.is_some() {
         chosen.iter().try_for_each(|(id, names)| entry.check_prices(*id, names, access, early.as_ref()))?;
     }
-    let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
-    entry.lock_parties(user, id, &chosen, code, ttl_ms)
+    Ok((id, chosen))
 }

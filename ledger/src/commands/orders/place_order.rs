@@ -39,8 +39,28 @@ pub(crate) fn run<S: Write>(
     seats: &[WantedSeat],
     request: &OrderRequest,
 ) -> Decided {
-    let code = request.code;
     let user = caller.user()?;
+    let (mut picks, mut quotes) = choose(entry, user, seats, request)?;
+    let tickets = || picks.iter().map(|pick| &pick.ticket);
+    for show in count_by_show(tickets()).into_keys() {
+        entry.check_buyer(show, user, limited_among(show, tickets()))?;
+    }
+    entry.check_limits(user, picks.len() as u32)?;
+    entry.apply_code(request.code, &mut quotes)?;
+    check_chargeable(&quotes, picks[0].ticket.currency)?;
+    picks.iter_mut().zip(quotes).for_each(|(pick, quote)| pick.take_discount(quote));
+    let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
+    Ok(entry.lock(user, picks, ttl_ms)?)
+}
+
+/// Checks that the user can have each seat at the price that they saw. Returns the seats with their quotes.
+pub(super) fn choose<S: Write>(
+    entry: &mut Entry<S>,
+    user: UserId,
+    seats: &[WantedSeat],
+    request: &OrderRequest,
+) -> Result<(Vec<Pick>, Vec<Quote>), Stop> {
+    let code = request.code;
     let wanted: Vec<_> = seats.iter().map(|seat| (&seat.wanted, seat.price_name.as_deref())).collect();
     check_list(&wanted)?;
     let mut picks = Vec::with_capacity(wanted.len());
@@ -78,16 +98,7 @@ pub(crate) fn run<S: Write>(
     }
     let access = PriceAccess::Buyer { now_ms: entry.now_ms(), code };
     names.iter().try_for_each(|(category, names)| entry.check_prices(*category, names, access, None))?;
-    let tickets = || picks.iter().map(|pick| &pick.ticket);
-    for show in count_by_show(tickets()).into_keys() {
-        entry.check_buyer(show, user, limited_among(show, tickets()))?;
-    }
-    entry.check_limits(user, picks.len() as u32)?;
-    entry.apply_code(code, &mut quotes)?;
-    check_chargeable(&quotes, picks[0].ticket.currency)?;
-    picks.iter_mut().zip(quotes).for_each(|(pick, quote)| pick.take_discount(quote));
-    let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
-    Ok(entry.lock(user, picks, ttl_ms)?)
+    Ok((picks, quotes))
 }
 
 /// Returns the prices that the seats name, by category. They use a limit before the current price does.

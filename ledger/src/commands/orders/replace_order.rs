@@ -25,7 +25,9 @@ pub(crate) fn run<S: Write>(
     let user = caller.user()?;
     let production = match items {
         OrderItems::Parties(parties) => production_of(entry, parties.first().map(|party| party.show))?,
-        OrderItems::Seats(seats) => production_of_ticket(entry, seats.first().map(|seat| seat.wanted.ticket))?,
+        OrderItems::Seats(seats) | OrderItems::Mixed(seats, _) => {
+            production_of_ticket(entry, seats.first().map(|seat| seat.wanted.ticket))?
+        }
     };
     let replaced = production.map_or(Ok(Vec::new()), |production| unpaid_orders(entry, user, production))?;
     if replaced.is_empty() {

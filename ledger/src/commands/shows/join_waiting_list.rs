@@ -4,7 +4,8 @@
 //! The show must be on sale, and it and the policy must allow the user that many tickets. Joining again with the same
 //! quantity keeps the place; another quantity goes to the end. `entry/shows/waiting_lists.rs` serves the list.
 //! A place leads to a lock, so an active waiting room requires a pass.
-//! Since version 9, a party that is larger than every segment of the category is rejected.
+//! Since version 9, a party that is larger than every segment of the category is rejected. Since version 12, so is one
+//! that is larger than a standing category.
 //!
 //! Stories: "freed stock goes to the waiting list", "a party must fit into one order".
 
@@ -53,6 +54,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: CategoryI
     }
     if entry.has(Feature::SeatableParties) && !can_ever_seat(entry, show, id, quantity)? {
         return Err(Refusal::NoAdjacentSeats { largest: entry.category_required(id)?.largest_party() }.into());
+    }
+    let capacity = entry.category_required(id)?.capacity().filter(|capacity| *capacity < quantity);
+    if let Some(max) = capacity.filter(|_| entry.has(Feature::StandingParties)) {
+        return Err(Refusal::TooManyTickets { max }.into());
     }
     entry.check_cooldown(user)?;
     let max = WAITING_LISTS_PER_USER_MAX;

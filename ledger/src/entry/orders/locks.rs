@@ -141,13 +141,26 @@ impl<S: Write> Entry<'_, S> {
         code: Option<&str>,
         ttl_ms: u64,
     ) -> Decided {
+        self.lock_seats_and_parties(user, show, Default::default(), parties, code, ttl_ms)
+    }
+
+    /// Like [`Entry::lock_parties`], after chosen seats of the show, each with its quote.
+    pub fn lock_seats_and_parties(
+        &mut self,
+        user: UserId,
+        show: ShowId,
+        (mut picks, mut quotes): (Vec<Pick>, Vec<Quote>),
+        parties: &[(CategoryId, Vec<Option<String>>)],
+        code: Option<&str>,
+        ttl_ms: u64,
+    ) -> Decided {
+        let seats = picks.len() as u32;
         let quantities = || parties.iter().map(|(category, prices)| (*category, prices.len() as u32));
         self.check_days(show, quantities(), &[])?;
-        let limited = quantities().map(|(id, quantity)| self.limited_of(id, quantity)).sum::<Result<_, _>>()?;
-        self.check_buyer(show, user, limited)?;
-        self.check_limits(user, quantities().map(|(_, quantity)| quantity).sum())?;
+        let limited = quantities().map(|(id, quantity)| self.limited_of(id, quantity)).sum::<Result<u32, _>>()?;
+        self.check_buyer(show, user, seats + limited)?;
+        self.check_limits(user, seats + quantities().map(|(_, quantity)| quantity).sum::<u32>())?;
         // Choosing standing tickets can create them, so a code is checked before that.
-        let mut quotes = Vec::new();
         for (category, prices) in parties.iter().filter(|_| code.is_some()) {
             for name in prices {
                 quotes.push(self.quote(*category, name.clone())?);
@@ -155,7 +168,6 @@ impl<S: Write> Entry<'_, S> {
         }
         self.apply_code(code, &mut quotes)?;
         check_chargeable(&quotes, self.show_required(show)?.currency)?;
-        let mut picks = Vec::new();
         for (category, prices) in parties {
             for ((id, ticket), name) in self.tickets_to_lock(*category, prices.len() as u32)?.into_iter().zip(prices) {
                 picks.push(self.pick(id, ticket, name.as_deref())?);

@@ -62,10 +62,21 @@ impl<S: Write> Entry<'_, S> {
         Ok(listing)
     }
 
+    /// Returns whether a resale is the user's own. Since version 12, so is that of an order which they have placed with
+    /// another address, or opened by its link.
+    fn is_reseller(&mut self, user: UserId, id: ResaleId) -> Result<bool, StoreError> {
+        let (reseller, order) = self.resale_required(id).map(|resale| (resale.reseller, resale.order))?;
+        if reseller == user || !self.has(Feature::OrderLinks) {
+            return Ok(reseller == user);
+        }
+        let is_linked = self.linked_of_user(user)?.iter().any(|(_, orders)| orders.contains(&order));
+        Ok(is_linked || self.user_required(user)?.companions().contains(&reseller))
+    }
+
     /// Checks that `user` may lock a ticket, if it is a listing: it is not their own, and the show still allows resale.
     pub fn check_listing(&mut self, user: UserId, id: TicketId, ticket: &Ticket) -> Result<(), Stop> {
         let Some(of) = ticket.resale_of.filter(|of| !of.has_seat) else { return Ok(()) };
-        if self.resale_required(of.resale)?.reseller == user {
+        if self.is_reseller(user, of.resale)? {
             return Err(Refusal::OwnTicket { ticket: id }.into());
         }
         let now_ms = self.now_ms();

@@ -36,7 +36,9 @@ fn choice() -> BoxedStrategy<OrderChoice> {
         price_max: None,
         price_names: Vec::new(),
     });
-    prop_oneof![vec(seat, 0..3).prop_map(OrderChoice::Seats), vec(party, 0..3).prop_map(OrderChoice::Parties)].boxed()
+    let (seats, parties) = (vec(seat, 0..3).boxed(), vec(party, 0..3).boxed());
+    let mixed = (seats.clone(), parties.clone()).prop_map(|(seats, parties)| OrderChoice::Mixed(seats, parties));
+    prop_oneof![seats.prop_map(OrderChoice::Seats), parties.prop_map(OrderChoice::Parties), mixed].boxed()
 }
 
 pub fn commands() -> BoxedStrategy<Command> {

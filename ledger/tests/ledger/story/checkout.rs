@@ -5,6 +5,7 @@
 //! | `methods [card ideal] [days=N\|none]`, `offered o1` | the shop's methods; prints those of an order |
 //! | `bob: abandon p1`, `payments: late_money p1 [failure=…]`, `payments: refund_late p1`, `payments: retry_unfunded p1` | the ends of an attempt |
 //! | `bob: replace s1 2`, `bob: replace_seats t1 t2` | `best` and `seat` in place of unpaid orders |
+//! | `bob: mixed s1 2 t1 t2 in=c2 [code=…]` | a party and seats in one such order |
 //! | `ann: questions s1 "meal choice ticket required in:Stalls" … [label=…]` | each is an id, a kind and flags. A choice has Fish and Vegan |
 //! | `bob: answer o1 "meal t1=Fish" "terms=yes"`, `bob: pay_with o1 …`, `bob: confirm_with o1 …` | answers, alone or with a payment |
 //! | `answers o1` | prints an order's questions and answers |
@@ -31,6 +32,7 @@ pub const COMMANDS: &[&str] = &[
     "retry_unfunded",
     "replace",
     "replace_seats",
+    "mixed",
     "questions",
     "answer",
     "pay_with",
@@ -60,13 +62,19 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         "replace" => {
             Command::ReplaceOrder { choice: OrderChoice::Parties(vec![party(arguments, story)?]), code: None, tagged }
         }
-        "replace_seats" => {
+        "replace_seats" | "mixed" => {
+            let code = arguments.take_key("code").map(Into::into);
+            let party = (name == "mixed").then(|| party(arguments, story)).transpose()?;
             let seat = |name: &str| {
                 let wanted = Wanted { ticket: TicketId(story.names.id(name)?), seen: Seen::Nothing };
                 Ok(WantedSeat { wanted, price_name: None })
             };
             let seats = std::iter::from_fn(|| arguments.next_pos()).map(seat).collect::<Fallible<_>>()?;
-            Command::ReplaceOrder { choice: OrderChoice::Seats(seats), code: None, tagged }
+            let choice = match party {
+                Some(party) => OrderChoice::Mixed(seats, vec![party]),
+                None => OrderChoice::Seats(seats),
+            };
+            Command::ReplaceOrder { choice, code, tagged }
         }
         "questions" => questions(arguments, story)?,
         _ => {

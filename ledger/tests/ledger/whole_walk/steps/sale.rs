@@ -50,6 +50,7 @@ pub const SALE: Topic = Topic {
             Some((guest, SetGuestEmail { email: w.email() }))
         }),
         step("PlaceBestOrder PlaceParties ReplaceOrder", 4, order_by_quantity),
+        step("ReplaceOrder", 1, order_seat_and_standing),
         step("PlaceAtStandardPrices", 1, |w| {
             let (buyer, command) = if w.one_in(2) { order_by_quantity(w)? } else { order_seats(w, |_| true)? };
             let request = OrderRequest { has_standard_prices: true, ..OrderRequest::of(&command)? };
@@ -253,6 +254,19 @@ fn order_by_quantity(w: &World) -> Sent {
     let code = discounts::code(w).or_else(|| w.maybe(CODE.into()));
     let replace = ReplaceOrder { choice: OrderChoice::Parties(parties.clone()), code: code.clone(), tagged: none() };
     w.one_of(buyer, [PlaceBestOrder(first), PlaceParties { parties, code }, replace])
+}
+
+fn order_seat_and_standing(w: &World) -> Sent {
+    let is_free_seat =
+        |it: &Ticket| it.holding == Holding::Free && !it.is_standing() && it.stock_allocation().is_some();
+    let (ticket, row) = w.ticket(|it| is_free_seat(it) && is_for_coming_show(w, it))?;
+    let show = row.show?;
+    let (category, _) = w.category(&w.show_of(show)?, |it| it.capacity().is_some() || w.is_careless)?;
+    let preference = Preference::Categories(vec![category]);
+    let party = Party { show, quantity: w.any([1, 2]), preference, price_max: None, price_names: Vec::new() };
+    let seat = WantedSeat { wanted: Wanted { ticket, seen: Seen::Nothing }, price_name: None };
+    let choice = OrderChoice::Mixed(vec![seat], vec![party]);
+    Some((w.person(|id, _| id != row.seller)?.0, ReplaceOrder { choice, code: discounts::code(w), tagged: none() }))
 }
 
 /// Returns whether a ticket has no show, or one that sells.
