@@ -189,8 +189,15 @@ impl Scan {
                 self.mails_may.insert(format!("key-created.{entity}.{version}"));
             }
             EventType::RefundRequested | EventType::RefundUpdated => {
-                let templates =
-                    ["refunded", "partly-refunded", "refund-failed", "sale-refunded", "credit-note", "bank-voided"];
+                let templates = [
+                    "refunded",
+                    "partly-refunded",
+                    "refund-failed",
+                    "refund-waits",
+                    "sale-refunded",
+                    "credit-note",
+                    "bank-voided",
+                ];
                 self.mails_may.extend(templates.map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserSalesSummarised => drop(self.mails_may.insert(format!("sales-summary.{entity}.{version}"))),

@@ -6,9 +6,10 @@
 //! A seller who sends tickets also hears of refusals, cancellations and refunds of a part, because they decide none.
 
 use holdfast_events::wire::Price;
-use holdfast_events::wire::refunds::{Refund, RefundChannel, RefundReason, RefundState};
+use holdfast_events::wire::refunds::{Refund, RefundChannel, RefundHold, RefundReason, RefundState};
 use holdfast_events::wire::types::{self, DisputeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundStatus};
 use holdfast_ledger::entities::{self, ARRIVED_LATE};
+use holdfast_ledger::id::RefundId;
 use serde::Deserialize;
 
 use super::prelude::*;
@@ -16,13 +17,22 @@ use super::prelude::*;
 const REFUNDED: Template = Template::limited_if_free("refunded", "free-refunds").telling_buyer(ToBuyer::Refund);
 const PARTLY_REFUNDED: Template = Template::unlimited("partly-refunded");
 const REFUND_FAILED: Template = Template::unlimited("refund-failed");
+const REFUND_WAITS: Template = Template::unlimited("refund-waits");
 const CHARGED_BACK: Template = Template::unlimited("charged-back");
 const REFUND_ASKED: Template = Template::limited_if_free("refund-asked", "refunds");
 const REFUND_REFUSED: Template =
     Template::limited_if_free("refund-refused", "free-refusals").telling_buyer(ToBuyer::Refund);
 const SALE_REFUNDED: Template = Template::limited_if_free("sale-refunded", "free-sales");
-pub(super) const TEMPLATES: &[Template] =
-    &[REFUNDED, PARTLY_REFUNDED, REFUND_FAILED, CHARGED_BACK, REFUND_ASKED, REFUND_REFUSED, SALE_REFUNDED];
+pub(super) const TEMPLATES: &[Template] = &[
+    REFUNDED,
+    PARTLY_REFUNDED,
+    REFUND_FAILED,
+    REFUND_WAITS,
+    CHARGED_BACK,
+    REFUND_ASKED,
+    REFUND_REFUSED,
+    SALE_REFUNDED,
+];
 
 /// The parts of an order that concern its money.
 #[derive(Default, Deserialize)]
@@ -36,6 +46,8 @@ struct MoneyBack {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct ListedRefund {
+    id: Option<RefundId>,
+    waits_for: Option<RefundHold>,
     version: u64,
     reason: Option<RefundReason>,
     #[serde(default)]
@@ -85,6 +97,9 @@ pub(super) async fn has_chargeback(mailer: &Mailer, order: OrderId) -> Result<bo
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let id = OrderId(about.entity);
     match received.kind() {
+        (EventType::RefundRequested, Body::Refund(refund)) if refund.status == RefundState::Owed => {
+            tell_if_uncovered(mailer, about, refund).await
+        }
         (EventType::RefundRequested | EventType::RefundUpdated, Body::Refund(refund)) => {
             of_refund(mailer, about, refund).await
         }
@@ -112,6 +127,21 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         }
         _ => Ok(()),
     }
+}
+
+/// Writes to a buyer whose tickets are void while their money waits for the seller's balance, which can take weeks. After a
+/// cancellation, its notice has told them.
+async fn tell_if_uncovered(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result<(), HandlerError> {
+    let takes_tickets = entities::RefundReason::from(refund.reason).takes_tickets_back();
+    if !takes_tickets || refund.reason == RefundReason::Cancellation || refund.channel != RefundChannel::Ledger {
+        return Ok(());
+    }
+    let listed = MoneyBack::read(mailer, refund.order_id).await?.refunds;
+    if !listed.iter().any(|it| (it.id, it.waits_for) == (Some(refund.id), Some(RefundHold::Cover))) {
+        return Ok(());
+    }
+    let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
+    mailer.tell_buyer(refund.order_id, |order| refund_waits(about, refund, order.purchase_of(&tickets))).await
 }
 
 /// The cancellation notice has already named the sum, so its refund is reported only if it fails.
@@ -314,6 +344,15 @@ fn partly_refunded(about: About<'_>, order: &Order, sum: Price, keeps_tickets: b
         .says(t!("email-given-back-bank-may-take", sum, total = purchase.total))
         .says(if keeps_tickets { t!("email-your-tickets-stay-valid") } else { t!("email-order-shows-which-tickets") })
         .about_money(about, t!("email-show-the-order"), purchase)
+}
+
+fn refund_waits(about: About<'_>, refund: &Refund, purchase: Purchase) -> EmailContent {
+    let amount = money(refund.amount, refund.currency);
+    EmailContent::new(REFUND_WAITS, about, t!("email-your-refund-event", event = purchase.event), t!(BUYER))
+        .says(format!("{} {}", t!("email-you-get-a-refund", amount), t!("order-refund-waits-for-seller")))
+        .says(t!("email-tickets-no-longer-valid"))
+        .about_order(about, t!("email-show-the-order"), purchase)
+        .line(t!("refund"), amount)
 }
 
 fn refund_failed(about: About<'_>, purchase: Purchase) -> EmailContent {

@@ -124,7 +124,11 @@ async fn no_email_to_a_buyer_has_text_from_outside_the_catalogue() {
     let time = "2031-04-08T18:00:00.000Z";
     let changes = json!({
         "fromWaitingList": true,
-        "refunds": [{ "id": id(63), "status": "owed" }, { "id": id(64), "status": "done", "unpaid": true }],
+        "refunds": [
+            { "id": id(63), "version": 0, "amountMinor": 1999, "status": "owed" },
+            { "id": id(64), "version": 0, "amountMinor": 1999, "status": "done", "unpaid": true },
+            { "id": id(65), "version": 0, "amountMinor": 1999, "status": "owed", "waitsFor": "cover" },
+        ],
         "tickets": [{ "id": ticket(), "title": "Gala", "price": 19.99, "sendBy": time, "sentAt": time }],
     });
     routes.change(format!("GET /api/services/orders/{}", order()), changes);
@@ -134,6 +138,7 @@ async fn no_email_to_a_buyer_has_text_from_outside_the_catalogue() {
         confirmed(),
         of_box_office(63, RefundStatus::Owed),
         of_box_office(64, RefundStatus::Done),
+        Event { event_type: EventType::RefundRequested, ..refund(65, RefundReason::Request, RefundStatus::Owed, 1999) },
         link_asked_for(EventType::UserVerificationRequested, 3, 51),
         of_user(EventType::UserNotified, More::News(News::DeliverySent(order()))),
     ];

@@ -90,6 +90,19 @@ async fn a_dispute_that_is_won_after_all_promises_no_refund() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_buyer_is_told_of_void_tickets_whose_refund_waits_for_cover() {
+    let listed = |number, hold: Value| json!({ "id": id(number), "version": 0, "amountMinor": 500, "waitsFor": hold });
+    let routes = routes_with(json!({ "refunds": [listed(20, json!("cover")), listed(21, Value::Null)] }));
+    let owed = |number| Event {
+        event_type: EventType::RefundRequested,
+        ..refund(number, RefundReason::Request, RefundStatus::Owed, 500)
+    };
+    let sent = super::transfers::sent(&routes, &[owed(20), owed(21)]).await;
+    assert_eq!(sent.names(), [format!("refund-waits.{}.2", id(20))]);
+    super::transfers::only(&sent, "refund-waits", &["a refund of $5.00", "has not been paid yet", "no longer valid"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_invoice_is_repaid_only_if_it_was_paid() {
     for (status, name, sentence) in [
         (RefundStatus::Owed, "owed", "repays $5.00 if it was paid."),

@@ -48,7 +48,7 @@ fn optional(row: &Row) -> &'static [&'static str] {
         ("order:refunded", _) => &["sale-refunded"],
         ("refund:updated", _) => &["sale-refunded", "credit-note"],
         // A refund without money is done at once, and still returns its tickets.
-        ("refund:requested", _) => &["refunded", "sale-refunded", "credit-note"],
+        ("refund:requested", _) => &["refunded", "refund-waits", "sale-refunded", "credit-note"],
         ("order:cancelled", _) => &["unavailable", "credit-note"],
         ("order:updated", _) => &["refund-asked", "refund-refused"],
         ("payment:updated", _) => &["refund-failed"],

@@ -18,7 +18,7 @@ use crate::ui::when::{Moment, MomentExt, VenueTime};
 pub fn reasons() -> [(&'static str, &'static str, &'static str); 18] {
     [
         ("admitted", t!("already-in"), t!("door-a-ticket-counts-once")),
-        ("refunded", t!("refunded"), t!("door-money-ticket-went-back")),
+        ("refunded", t!("door-refunded-or-unpaid"), t!("door-money-ticket-went-back")),
         ("transferred", t!("transferred"), t!("door-code-replaced-by-transfer")),
         ("listed", t!("door-listed-for-resale"), t!("door-code-valid-again-if")),
         ("exchanged", t!("exchanged"), t!("door-buyer-got-another-ticket")),

@@ -30,7 +30,7 @@ async fn totals_and_file_omit_refunds() {
     buyer.until(&format!("/api/tickets/{ticket}"), |response| response.body["status"] == "withdrawn").await;
 
     let sales = seller.get("/sell/sales").await.is(200).has("<dt>Earned</dt><dd>$20.00</dd>");
-    let sales = sales.has("<dt>Refunded, not counted</dt><dd>$30.00</dd>").has("1 sold, $30.00 refunded");
+    let sales = sales.has("<dt>Refunded or unpaid, not counted</dt><dd>$30.00</dd>").has("1 sold, $30.00 refunded");
     sales.has("Sold Night").has("Thu 1 May 2031, 20:00 Berlin time");
     let file = seller.get("/sell/sales.csv").await.is(200);
     assert_eq!(file.headers["content-type"], "text/csv; charset=utf-8");
