@@ -18,6 +18,9 @@ const PRICE: &str = "price:";
 /// The fields of the seats that are ticked on the map, and of the proposed ones. Their values are `TICKET:CATEGORY`.
 const SEATS: [&str; 2] = ["seat", "ticket"];
 
+/// Beside the map, this field names each category without seats.
+const UNSEATED: &str = "unseated";
+
 /// One price of one category.
 pub struct Offer {
     key: String,
@@ -27,6 +30,7 @@ pub struct Offer {
     pub details: String,
     pub amount: String,
     pub is_current: bool,
+    pub is_seated: bool,
     pub is_sold_out: bool,
     pub minor: u64,
     /// Present for a current price that is not the standard one.
@@ -84,6 +88,7 @@ impl Offer {
             details: format!("{} · {left} left", show.price(price)),
             amount: price.plain(&show.currency),
             is_current: false,
+            is_seated: category.seated,
             is_sold_out: left == 0,
             minor: price.minor_in(&show.currency).unwrap_or_default(),
             steps: None,
@@ -164,14 +169,17 @@ pub fn chosen_seats(form: &Form) -> impl Iterator<Item = (&str, &str)> {
     chosen.filter_map(|(_, value)| value.split_once(':'))
 }
 
-/// Returns the `parts` of the form's order. With ticked seats, a count says how many of them have that price.
+/// Returns the `parts` of the form's order. With ticked seats, a count of their category says how many of them have that
+/// price.
 fn parts(form: &Form) -> Result<Vec<Value>, PageError> {
     let mut seats: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for (seat, category) in chosen_seats(form) {
         seats.entry(category).or_default().push(seat);
     }
-    let (names_seats, mut parts) = (!form.get("seats").is_empty(), Vec::new());
+    let mut parts = Vec::new();
     for (category, key, count) in counts(form)? {
+        let is_unseated = form.fields().iter().any(|(field, value)| field == UNSEATED && value == category);
+        let names_seats = !form.get("seats").is_empty() && !is_unseated;
         let own = if names_seats { Some(seats.entry(category).or_default()) } else { seats.get_mut(category) };
         if own.as_ref().is_some_and(|own| own.len() < count) {
             let name = price_name_of(key).unwrap_or("standard price");

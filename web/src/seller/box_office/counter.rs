@@ -26,7 +26,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Group, Held};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Closed, IssuedExt, Order, OrderExt, SeatExt, Show, Ticket};
+use crate::ui::views::{Category, Closed, IssuedExt, Order, OrderExt, SeatExt, Show, Ticket};
 use crate::ui::visit::{Visit, go};
 use crate::ui::{back_office, money};
 
@@ -95,7 +95,8 @@ impl CounterPage {
             None => None,
         };
         let sale = if issued.is_empty() { None } else { Some(Sale::read(visit, &show, issued).await?) };
-        let categories = show.categories.iter().filter(|it| map.as_ref().is_none_or(|map| map.has_category(&it.id)));
+        let is_beside = |map: &SeatMap, it: &Category| map.has_category(&it.id) || (!it.seated && visit.is_raised);
+        let categories = show.categories.iter().filter(|it| map.as_ref().is_none_or(|map| is_beside(map, it)));
         let offers = Offer::all(&show, categories, visit.now_ms());
         let account = bank_account::of_workplace(visit).await;
         let (chrome, form_state, key) =
@@ -161,6 +162,11 @@ impl CounterPage {
     /// Returns whether the page has only the sections of a large plan.
     fn is_overview(&self) -> bool {
         self.map.as_ref().is_some_and(|map| !map.has_choice())
+    }
+
+    /// Returns whether an offer's tickets are ticked on the map.
+    fn is_on_map(&self, offer: &Offer) -> bool {
+        self.map.is_some() && offer.is_seated
     }
 
     fn count_of(&self, offer: &Offer) -> &str {

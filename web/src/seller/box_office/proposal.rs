@@ -35,6 +35,11 @@ pub async fn seats_for(visit: &Visit, show: &Show, form: &Form) -> Result<Vec<Pr
             Err(error) => return Err(error),
         }
     }
+    let has_others = show.categories.iter().any(|it| !it.seated && counts.iter().any(|(id, ..)| *id == it.id));
+    if has_others && !all.is_empty() && !visit.is_raised {
+        let message = "Until the operator has finished the upgrade, sell seats and other tickets as two orders";
+        return Err(PageError::bad("version_too_low", message));
+    }
     Ok(all)
 }
 
