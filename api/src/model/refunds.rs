@@ -65,6 +65,18 @@ pub struct RefundView {
     pub created_at: Rfc3339,
 }
 
+/// The refund that a seller has made or granted.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = OwedSaleRefund)]
+#[serde(rename_all = "camelCase")]
+pub struct SaleRefundView {
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    /// Absent if there was nothing to refund.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund: Option<RefundView>,
+}
+
 /// The end of a refund without money.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = RefundWithdrawal)]

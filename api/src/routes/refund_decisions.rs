@@ -8,13 +8,14 @@ use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::MoneyAction;
 use holdfast_ledger::entities::{IssueMethod, Order, Permission, RefundRequest, Ticket, TicketAnswer};
-use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::id::{Id, OrderId, RefundId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
+use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
-use http::HeaderMap;
+use http::{HeaderMap, StatusCode};
 
-use crate::app::{App, Ledger};
+use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::no_body::OptionalBody;
@@ -23,13 +24,13 @@ use crate::extract::session::Caller;
 use crate::extract::session::secrets::Buyer;
 use crate::extract::{PageQuery, PathText, acting, idempotency};
 use crate::model::line_category::LineCategory;
-use crate::model::refunds::{RequestView, RequestedView};
+use crate::model::refunds::{RefundView, RequestView, RequestedView, SaleRefundView};
 use crate::model::seat::SeatView;
 use crate::routes::expected::ActionBody;
 use crate::routes::refund_requests::ReasonBody;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
-use crate::wire::headers::{marked, no_content};
+use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
 pub fn routes() -> ApiRoutes {
@@ -135,11 +136,12 @@ async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result
 }
 
 /// `POST /api/refund-requests/:orderId/grant`: refunds the caller's tickets in the order's refund request. An operator
-/// who sells none of them decides for all.
+/// who sells none of them decides for all. With `Prefer: return=representation`, the response has the refund.
 #[utoipa::path(
     post, path = "/api/refund-requests/{id}/grant", tag = "orders", security(("session" = [])),
     params(IdempotencyParam), request_body = Option<ActionBody>,
     responses(
+        (status = 200, description = "The refund, if it was preferred", body = SaleRefundView),
         (status = 204, description = "The refund is owed"),
         (status = 409, description = "No request awaits the caller's decision", body = Problem),
     )
@@ -154,7 +156,34 @@ async fn grant(
     let (order, expected) = (path_id(&id, "orderId")?, ActionBody::read(&body)?);
     let command = MoneyAction::AnswerRefundRequest { order, grant: true, reason: String::new() }.expecting(expected);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
+    // RFC 7240, section 4.2.
+    let preferred = headers.get_all("prefer").iter().filter_map(|value| value.to_str().ok());
+    if preferred.flat_map(|value| value.split(',')).any(|it| it.trim() == "return=representation") {
+        return respond_with_refund(&app, StatusCode::OK, order, &done).await;
+    }
     Ok(marked(no_content(done.index), done.replayed))
+}
+
+/// Responds with the refund that a seller's command has owed.
+pub async fn respond_with_refund(
+    app: &App,
+    status: StatusCode,
+    id: OrderId,
+    done: &Done,
+) -> Result<Response, ApiError> {
+    let is_own = |refund: RefundId| match done.reply {
+        Reply::Refund { refund: replied, .. } => refund == replied,
+        _ => {
+            let first_of = |index| Id::mint(refund.0.lineage(), index, 0);
+            (first_of(done.decided_at)..first_of(done.decided_at + 1)).contains(&refund.0)
+        }
+    };
+    let read = |state: &Ledger| -> Result<Vec<_>, StoreError> {
+        query::order(state, id)?.map_or(Ok(Vec::new()), |order| query::refunds_of_order(state, id, &order))
+    };
+    let seen = app.read_own(done.index, read).await?;
+    let refund = seen.value.into_iter().find(|(refund, _)| is_own(*refund)).map(RefundView::new);
+    Ok(marked(json(status, &SaleRefundView { order_id: id, refund }, seen.index), done.replayed))
 }
 
 /// `POST /api/refund-requests/:orderId/refuse` `{reason}`: refuses a refund of the caller's tickets in the order's

@@ -19,6 +19,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{self, AmountExt};
 use crate::ui::price;
 use crate::ui::routes::{Load, PageRoutes};
+use crate::ui::shown;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -52,6 +53,8 @@ struct PayoutsPage {
     balances: Vec<BalanceView>,
     next: Option<String>,
     form_state: FormState,
+    /// A payout or an adjustment that was rejected.
+    sent: FormState,
     key: String,
 }
 
@@ -100,8 +103,27 @@ impl PayoutsPage {
                 .next_cursor()
                 .map(|cursor| format!("{PAGE}{}", query(&[("status", &asked.status), ("cursor", &cursor)]))),
             asked,
+            sent: FormState::default(),
             key: fresh_key(),
         })
+    }
+
+    /// Returns whether the rejected form is that of a balance.
+    fn was_sent(&self, balance: &BalanceView) -> bool {
+        let is_seller = balance.seller_id.is_some_and(|seller| self.sent.is("seller", &seller.to_string()));
+        is_seller && self.sent.is("currency", balance.currency.code()) && !self.sent.is("do", "")
+    }
+
+    /// Returns the field `shown` for the money that is due.
+    fn due(&self, balance: &BalanceView) -> String {
+        let minor = balance.due.size.minor(balance.currency).filter(|_| balance.due.is_positive());
+        shown::amount(minor.unwrap_or_default(), balance.currency)
+    }
+
+    /// Returns the field `shown` for the refunds that wait.
+    fn waiting(&self, balance: &BalanceView) -> String {
+        let minor = balance.refunds_waiting.and_then(|amount| amount.minor(balance.currency));
+        shown::amount(minor.unwrap_or_default(), balance.currency)
     }
 
     fn advice(&self, balance: &BalanceView) -> &'static str {
@@ -157,13 +179,35 @@ async fn pause(visit: Visit, form: Form) -> Result<Response, PageError> {
 }
 
 /// `POST /operator/payouts/approve`
-async fn approve(visit: Visit, form: Form) -> Result<Response, PageError> {
+async fn approve(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let seller: UserId =
         form.get("seller").parse().map_err(|_| PageError::field("seller", "invalid", "There is no such seller"))?;
     let route = format!("/api/operator/balances/{seller}/approve-refunds");
-    visit.api.post(route, json!({})).once(&form.key_for(&["seller"])).send().await?;
-    done(PAGE, "refunds-approved")
+    let body = if visit.is_raised { json!({ "currency": form.get("currency") }) } else { json!({}) };
+    let approval = visit.api.post(route, shown::expecting(&visit, &form, body));
+    let approved = approval.once(&form.key_for(&["seller", "currency"])).send().await;
+    settled(&visit, &uri, &form, approved.map(|_| "refunds-approved")).await
+}
+
+/// Leads to the notice of what was done, or shows the page with the reason why it was not.
+async fn settled(
+    visit: &Visit,
+    uri: &Uri,
+    form: &Form,
+    notice: Result<&str, PageError>,
+) -> Result<Response, PageError> {
+    match notice {
+        Err(error) if error.is_correctable() => {
+            let mut again = PayoutsPage { sent: form.form_state(), ..PayoutsPage::read(visit, uri).await? };
+            again.desk.alert = match error.code() {
+                shown::CHANGED => shown::difference(&error),
+                _ => format!("{}. Nothing was recorded.", error.message()),
+            };
+            page(error.status, &again)
+        }
+        notice => done(PAGE, notice?),
+    }
 }
 
 /// Returns the route and the body for the button that was pressed, and the notice of its success.
@@ -189,14 +233,8 @@ async fn pay(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> 
     let send = async {
         let ((route, body, notice), key) =
             (payment(&form)?, form.key_for(&["seller", "currency", "do", "price", "text"]));
+        let body = if route == "payouts" { shown::expecting(&visit, &form, body) } else { body };
         visit.api.post(format!("/api/operator/{route}"), body).once(&key).send().await.map(|_| notice)
     };
-    match send.await {
-        Err(error) if error.is_correctable() => {
-            let mut again = PayoutsPage::read(&visit, &uri).await?;
-            again.desk.alert = format!("{}. Nothing was recorded.", error.message());
-            page(error.status, &again)
-        }
-        notice => done(PAGE, notice?),
-    }
+    settled(&visit, &uri, &form, send.await).await
 }

@@ -3,22 +3,25 @@
 use std::collections::BTreeMap;
 
 use askama::Template;
-use axum::extract::Path;
+use axum::extract::{Path, Query};
 use axum::response::Response;
-use holdfast_api::model::refunds::RequestView;
-use http::Uri;
-use serde_json::{Value, json};
+use holdfast_api::model::refunds::{RefundView, RequestView, SaleRefundView};
+use holdfast_events::wire::refunds::{RefundChannel, RefundHold};
+use http::{HeaderName, HeaderValue, Uri};
+use serde::Deserialize;
+use serde_json::json;
 
 use crate::client::api::{cursor_of, encoded, query};
 use crate::client::error::PageError;
-use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::AmountExt;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::{SeatExt, order_number};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
+use crate::ui::{back_office, shown};
 
 const PAGE: &str = "/refund-requests";
 /// Requests on one page.
@@ -39,11 +42,18 @@ trait RequestExt {
     fn number(&self) -> String;
     /// Returns the seats that can go on sale again, each as `SHOW:TICKET`.
     fn seats(&self) -> Vec<String>;
+    /// Returns the value of the field `shown`.
+    fn stake(&self) -> String;
 }
 
 impl RequestExt for Request {
     fn number(&self) -> String {
         order_number(&self.order_id.to_string())
+    }
+
+    fn stake(&self) -> String {
+        let lines = self.tickets.iter().map(|line| (line.id, line.price.minor(self.currency).unwrap_or_default()));
+        shown::tickets(lines, self.currency)
     }
 
     fn seats(&self) -> Vec<String> {
@@ -59,7 +69,7 @@ struct RequestsPage {
     requests: Vec<Request>,
     next: Option<String>,
     key: String,
-    notice: &'static str,
+    notice: String,
     alert: String,
     /// The order whose refusal has to be corrected, and its form.
     refused: String,
@@ -74,7 +84,7 @@ async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
         requests: response.json()?,
         next: response.next_cursor().map(|cursor| visit.named(&format!("{PAGE}{}", query(&[("cursor", &cursor)])))),
         key: fresh_key(),
-        notice: "",
+        notice: String::new(),
         alert: String::new(),
         refused: String::new(),
         form_state: FormState::default(),
@@ -91,26 +101,75 @@ pub async fn count(visit: &Visit) -> String {
     }
 }
 
+/// Returns the word by which the next page knows what became of a seller's refund.
+pub fn result_of(refund: Option<&RefundView>) -> &'static str {
+    match refund {
+        Some(refund) if refund.waits_for == Some(RefundHold::Cover) => "uncovered",
+        Some(refund) if refund.amount_minor == 0 => "voided",
+        Some(refund) if refund.channel == RefundChannel::BoxOffice => "owed",
+        _ => "refunded",
+    }
+}
+
+/// Returns the sentences for a word of [`result_of`]; empty for any other.
+pub fn notice_of(result: &str) -> &'static str {
+    match result {
+        "uncovered" => {
+            "The tickets are no longer valid, but the buyer has to wait for the money: your balance does not cover it. \
+             It is paid once later sales do, or once the shop’s operator approves it."
+        }
+        "voided" => "The tickets are no longer valid. There is nothing to pay back.",
+        "owed" => "The tickets are no longer valid. Repay the money yourself, and then mark the order as repaid.",
+        "refunded" => "The refund is on its way, and the tickets are no longer valid.",
+        _ => "",
+    }
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Done {
+    done: String,
+    seats: String,
+}
+
 /// `GET /refund-requests`
 async fn list(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let notice = match uri.query() {
-        Some("done=grant") => "The refund is on its way, and the tickets are no longer valid.",
-        Some("done=relisted") => "The refund is granted. Its seats go on sale again when the buyer has the money.",
-        Some("done=kept") => "The refund is granted. Its seats stay off sale, under “Seats kept back”.",
-        Some("done=refuse") => "The request is refused. The buyer reads your reason.",
+    let Query(Done { done, seats }) = Query::try_from_uri(&uri).unwrap_or_default();
+    let result =
+        if done == "refuse" { "The request is refused. The buyer reads your reason." } else { notice_of(&done) };
+    let seats = match seats.as_str() {
+        "relisted" => " The seats go on sale again when the buyer has the money.",
+        "kept" => " The seats stay off sale, under “Seats kept back”.",
         _ => "",
     };
-    ok(&RequestsPage { notice, ..read(&visit, &cursor_of(&uri)).await? })
+    ok(&RequestsPage { notice: [result, seats].concat(), ..read(&visit, &cursor_of(&uri)).await? })
 }
 
 /// `POST /refund-requests/{id}/grant`
 async fn grant(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    answer(&visit, &id, "grant", json!({}), &form).await
+    visit.signed_in()?;
+    let api =
+        visit.api.with_header(HeaderName::from_static("prefer"), HeaderValue::from_static("return=representation"));
+    let granted = api.post(format!("/api{PAGE}/{}/grant", encoded(&id)), shown::expecting(&visit, &form, json!({})));
+    match granted.once(form.get("key")).json::<SaleRefundView>().await {
+        Ok(SaleRefundView { refund, .. }) => {
+            let seats = relist(&visit, &id, &form).await.unwrap_or_default();
+            let done = query(&[("done", result_of(refund.as_ref())), ("seats", seats)]);
+            Ok(go(&visit.named(&format!("{PAGE}{done}"))))
+        }
+        Err(error) => rejected(&visit, "", &form, error).await,
+    }
 }
 
 /// `POST /refund-requests/{id}/refuse`
 async fn refuse(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    answer(&visit, &id, "refuse", json!({ "reason": form.get("reason") }), &form).await
+    visit.signed_in()?;
+    let body = shown::expecting(&visit, &form, json!({ "reason": form.get("reason") }));
+    let refusal = visit.api.post(format!("/api{PAGE}/{}/refuse", encoded(&id)), body);
+    match refusal.once(&form.key_for(&["reason"])).send().await {
+        Ok(_) => Ok(go(&visit.named(&format!("{PAGE}?done=refuse")))),
+        Err(error) => rejected(&visit, &id, &form, error).await,
+    }
 }
 
 /// Puts the seats of a granted request on sale again, if the form asks for it. Returns what became of them; `None` if
@@ -131,18 +190,11 @@ async fn relist(visit: &Visit, order: &str, form: &Form) -> Option<&'static str>
     Some(if is_relisted { "relisted" } else { "kept" })
 }
 
-async fn answer(visit: &Visit, id: &str, action: &str, body: Value, form: &Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
-    match visit.api.post(format!("/api{PAGE}/{}/{action}", encoded(id)), body).once(form.get("key")).send().await {
-        Ok(_) => {
-            let done = relist(visit, id, form).await.unwrap_or(action);
-            Ok(go(&visit.named(&format!("{PAGE}?done={done}"))))
-        }
-        Err(error) if error.is_correctable() => {
-            let (alert, form_state) = (error.message().to_string(), form.refused(&error));
-            let refused = if action == "refuse" { id.to_string() } else { String::new() };
-            page(error.status, &RequestsPage { alert, refused, form_state, ..read(visit, "").await? })
-        }
-        Err(error) => Err(error),
+/// Responds with the requests as they are now. The refusal of the order `refused` keeps its reason.
+async fn rejected(visit: &Visit, refused: &str, form: &Form, error: PageError) -> Result<Response, PageError> {
+    if !error.is_correctable() {
+        return Err(error);
     }
+    let (alert, form_state) = (refusal_message(&error), form.refused(&error));
+    page(error.status, &RequestsPage { alert, refused: refused.into(), form_state, ..read(visit, "").await? })
 }

@@ -23,6 +23,7 @@ mod rights;
 pub mod routes;
 pub mod script_texts;
 mod shared_reads;
+pub mod shown;
 pub mod state;
 pub mod steps;
 pub mod ticket_actions;

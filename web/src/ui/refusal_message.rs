@@ -1,9 +1,13 @@
 //! The sentences in which pages explain why an action was rejected.
 
+use super::shown;
 use crate::client::error::PageError;
 
 /// Returns a sentence with the reason why an action on a ticket or an order was rejected.
 pub fn refusal_message(error: &PageError) -> String {
+    if error.code() == shown::CHANGED {
+        return shown::difference(error);
+    }
     let known = message_of(error.code()).map(str::to_string);
     known.unwrap_or_else(|| holdfast_language::sentence(error.message()))
 }

@@ -10,8 +10,6 @@ use holdfast_ledger::query;
 use holdfast_ledger::query::{Cursor, OrderDeliveries};
 use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
 use crate::extract::no_body::OptionalBody;
@@ -20,12 +18,14 @@ use crate::extract::roles::OperatorReader;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, acting, idempotency};
 use crate::model::deliveries::{DeliveriesView, DeliveryView};
+use crate::model::refunds::SaleRefundView;
 use crate::model::seat::SeatView;
+use crate::routes::refund_decisions::respond_with_refund;
 use crate::routes::refund_part::RefundBody;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked};
-use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
+use crate::wire::shapes::{IdempotencyParam, Problem};
 
 /// Some deliveries of an order, each with its ticket and, for operators, its seller's address.
 struct Listed {
@@ -136,14 +136,6 @@ pub async fn mark_sent(
     Ok(marked(json(StatusCode::OK, &seen.value.as_ref().map(Listed::view), seen.index), done.replayed))
 }
 
-#[derive(Serialize, ToSchema)]
-#[schema(as = OwedSaleRefund)]
-#[serde(rename_all = "camelCase")]
-pub struct SaleRefundView {
-    #[schema(value_type = EntityId)]
-    pub order_id: OrderId,
-}
-
 /// `POST /api/sales/orders/:id/refund`: refunds an issued order on all its dates, or the seller's loose tickets in an
 /// order. The body has `ticketIds` or `amount`; without a body, all that is left is refunded. For an issued order, it
 /// records that the caller has repaid the money, without a body also what a cancellation owes. That is for the organiser
@@ -166,5 +158,5 @@ pub async fn refund_sale(
     let (order, (part, expected)) = (path_id(&id, "id")?, RefundBody::read(&body)?);
     let command = MoneyAction::RefundSale { order, part, tagged: Default::default() }.expecting(expected);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    Ok(marked(json(StatusCode::ACCEPTED, &SaleRefundView { order_id: order }, done.index), done.replayed))
+    respond_with_refund(&app, StatusCode::ACCEPTED, order, &done).await
 }

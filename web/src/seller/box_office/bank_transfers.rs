@@ -1,6 +1,8 @@
 //! Bank transfers for staff: the search for a line of the statement, the forms on an order's page, and the counter's
 //! order for a customer who pays later.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
@@ -10,7 +12,7 @@ use holdfast_intake::moment;
 use holdfast_intake::price::{self, Expected, Price};
 use holdfast_language::Locale;
 use holdfast_ledger::money::Currency;
-use http::Uri;
+use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -20,15 +22,18 @@ use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
 use crate::seller::organiser::bank_account;
 use crate::shop::bank_transfer::pdf_or;
-use crate::ui::chrome::{Chrome, ok};
+use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::Form;
 use crate::ui::views::{BankTransferExt, IssuedExt, Order, OrderExt, SeatExt};
 use crate::ui::visit::{Visit, go};
-use crate::ui::{back_office, money, time_field};
+use crate::ui::{back_office, money, shown, time_field};
 
+const LIST: &str = "/api/organisers/me/bank-transfers";
 const ROWS: &str = "50";
-/// The longest line of a statement that is searched, in characters.
-const LINE_CHARS_MAX: usize = 1_000;
+/// The most references that one search takes.
+const REFERENCES_MAX: usize = 100;
+/// The number of references that fit one search of the API.
+const REFERENCES_PER_CALL: usize = 10;
 /// The longest search that the API takes, in characters.
 const SEARCH_CHARS_MAX: usize = 300;
 /// The value of the counter's button.
@@ -36,6 +41,8 @@ pub const METHOD: &str = "bank_transfer";
 /// The field with the amount on the statement. The script of the counter would fill in one that is named `total`.
 const ARRIVED: &str = "arrived";
 const PAY_BY: &str = "payBy";
+const PAID_AGAIN: &str = "paidAgain";
+const LARGE_AMOUNT: &str = "largeAmount";
 
 #[derive(Template)]
 #[template(path = "box_bank_transfers.html")]
@@ -46,14 +53,11 @@ struct TransfersPage {
     /// Without a search: whether it lists the sold and the ended ones too.
     lists_all: bool,
     orders: Vec<Order>,
+    /// The references in the search that no order has.
+    unknown: Vec<String>,
     next: Option<String>,
-}
-
-impl TransfersPage {
-    /// Returns whether the search has a reference with the right check digits.
-    fn has_reference(&self) -> bool {
-        !orders_in(&self.search).is_empty()
-    }
+    /// Why the search was rejected.
+    alert: String,
 }
 
 #[derive(Default, Deserialize)]
@@ -64,30 +68,52 @@ struct Search {
     cursor: String,
 }
 
-/// Returns a line of a statement within the length of the API's searches: its references if it has any, or its beginning.
-fn shortened(line: &str) -> String {
-    let references = Vec::from_iter(orders_in(line).into_iter().map(reference)).join(" ");
-    let search = if references.is_empty() { line } else { &references };
-    search.chars().take(SEARCH_CHARS_MAX).collect()
+/// Returns the orders that have these references.
+async fn with_references(visit: &Visit, references: &[String]) -> Result<Vec<Order>, PageError> {
+    let mut orders = Vec::new();
+    for some in references.chunks(REFERENCES_PER_CALL) {
+        let found = visit.api.get(format!("{LIST}{}", query(&[("q", &some.join(" "))])));
+        orders.extend(found.json::<Vec<Order>>().await?);
+    }
+    Ok(orders)
 }
 
 /// `GET /sell/bank-transfers`
 pub async fn find(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let Query(Search { q, all, cursor }) = Query::try_from_uri(&uri).unwrap_or_default();
-    let search: String = q.trim().chars().take(LINE_CHARS_MAX).collect();
-    let open = if search.is_empty() && all.is_empty() { "true" } else { "" };
-    let asked = query(&[("q", &shortened(&search)), ("open", open), ("cursor", &cursor), ("limit", ROWS)]);
-    let response = visit.api.get(format!("/api/organisers/me/bank-transfers{asked}")).send().await?;
-    let next = response.next_cursor().map(|cursor| query(&[("q", &search), ("all", &all), ("cursor", &cursor)]));
-    ok(&TransfersPage {
+    let search = q.trim();
+    let references = Vec::from_iter(BTreeSet::from_iter(orders_in(search)).into_iter().map(reference));
+    let (mut orders, mut next, mut alert) = (Vec::new(), None, String::new());
+    if references.len() > REFERENCES_MAX {
+        alert = format!("This has {} references. Search for at most {REFERENCES_MAX} at a time.", references.len());
+    } else if !references.is_empty() {
+        orders = with_references(&visit, &references).await?;
+    } else if search.chars().count() > SEARCH_CHARS_MAX {
+        alert = format!(
+            "This has no correct reference. Search for a name or an order number, in at most {SEARCH_CHARS_MAX} characters."
+        );
+    } else {
+        let open = if search.is_empty() && all.is_empty() { "true" } else { "" };
+        let asked = query(&[("q", search), ("open", open), ("cursor", &cursor), ("limit", ROWS)]);
+        let response = visit.api.get(format!("{LIST}{asked}")).send().await?;
+        next = response.next_cursor().map(|cursor| query(&[("q", search), ("all", &all), ("cursor", &cursor)]));
+        orders = response.json()?;
+    }
+    let is_found = |wanted: &String| orders.iter().any(|order| reference(order.id) == *wanted);
+    let unknown = references.into_iter().filter(|it| alert.is_empty() && !is_found(it)).collect();
+    let status = if alert.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+    let transfers = TransfersPage {
         chrome: Chrome::new(&visit, back_office::ORDERS),
         account: bank_account::of_workplace(&visit).await,
         lists_all: !all.is_empty(),
-        orders: response.json()?,
         next: next.map(|next| visit.named(&format!("/sell/bank-transfers{next}"))),
-        search,
-    })
+        search: search.into(),
+        orders,
+        unknown,
+        alert,
+    };
+    page(status, &transfers)
 }
 
 async fn read_order(visit: &Visit, ids: &Ids) -> Result<Order, PageError> {
@@ -98,6 +124,11 @@ async fn read_order(visit: &Visit, ids: &Ids) -> Result<Order, PageError> {
 fn amount_in(form: &Form, field: &str, currency: Currency) -> Result<Price, PageError> {
     let expected = Expected::chosen(currency);
     price::read(form.get(field), expected).map_err(|unread| PageError::field(field, unread.code, &unread.message))
+}
+
+/// Returns whether staff have ticked a box that the cluster reads.
+fn is_ticked(visit: &Visit, form: &Form, field: &str) -> bool {
+    visit.is_raised && !form.get(field).is_empty()
 }
 
 /// Returns what staff do about an amount that is not the order's total.
@@ -119,7 +150,8 @@ async fn confirm_amount(visit: &Visit, ids: &Ids, form: &Form) -> Result<&'stati
         return Ok("confirmed-before");
     }
     let arrived = amount_in(form, ARRIVED, order.currency)?;
-    let body = json!({ "orderId": order.id, "method": "external", "total": arrived.plain() });
+    let mut body = json!({ "orderId": order.id, "method": "external", "total": arrived.plain() });
+    body[PAID_AGAIN] = is_ticked(visit, form, PAID_AGAIN).into();
     let error = match visit.api.post(format!("/api/shows/{}/issue", encoded(&ids.0)), body).send().await {
         Ok(_) => return Ok("confirmed"),
         Err(error) => error,
@@ -131,6 +163,7 @@ async fn confirm_amount(visit: &Visit, ids: &Ids, form: &Form) -> Result<&'stati
         "order_expired" => "The order has run out, and its tickets are no longer free. Record the money, and return it",
         "sale_ended" => "The event is over, so the money buys nothing. Record it, and return it",
         "repayment_due" => "This money is recorded as going back. Set that amount to 0 before you confirm the order",
+        "already_repaid" => "Money for this order was returned. Confirm it only if the buyer has paid again since",
         _ => return Err(error),
     };
     Err(PageError::bad("not_confirmed", reason))
@@ -177,13 +210,30 @@ pub async fn release(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<R
     settled(&visit, &ids, &form, done.map(|_| "released")).await
 }
 
+async fn record_amount(visit: &Visit, ids: &Ids, form: &Form) -> Result<&'static str, PageError> {
+    let order = read_order(visit, ids).await?;
+    let amount = amount_in(form, "amount", order.currency)?;
+    let body = json!({ "amount": amount.plain(), LARGE_AMOUNT: is_ticked(visit, form, LARGE_AMOUNT) });
+    let recorded = visit.api.post(format!("/api{}/received", path(ids)), shown::expecting(visit, form, body));
+    match recorded.once(&form.key_for(&["amount", LARGE_AMOUNT])).send().await {
+        Ok(_) => Ok("received"),
+        Err(error) if error.code() == "large_amount" => {
+            let message = format!("That is far more than the order’s {}. Correct it, or tick the box", order.total());
+            Err(PageError::field("amount", error.code(), &message))
+        }
+        Err(error) => Err(error),
+    }
+}
+
 /// `POST /sell/shows/{id}/orders/{order}/received`
 pub async fn record_money(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let done = match amount_in(&form, "amount", read_order(&visit, &ids).await?.currency) {
-        Ok(it) => visit.api.post(format!("/api{}/received", path(&ids)), json!({ "amount": it.plain() })).send().await,
-        Err(error) => Err(error),
-    };
-    settled(&visit, &ids, &form, done.map(|_| "received")).await
+    settled(&visit, &ids, &form, record_amount(&visit, &ids, &form).await).await
+}
+
+/// Returns the field `shown` for all the money that staff have recorded for an ended order.
+pub fn recorded(order: &Order) -> String {
+    let amounts = order.bank_transfer.iter().flat_map(|transfer| [transfer.repayment_due, transfer.repaid]).flatten();
+    shown::amount(amounts.filter_map(|amount| amount.minor(order.currency)).sum::<u64>(), order.currency)
 }
 
 /// `GET /sell/shows/{id}/orders/{order}/payment-request.pdf`: the payment request in its order's language.

@@ -1,6 +1,6 @@
 //! The box office of a show: the counter, its totals, and the show's orders. The API decides who may use each page.
 
-mod bank_transfers;
+pub mod bank_transfers;
 mod choice;
 mod counter;
 mod exchange;

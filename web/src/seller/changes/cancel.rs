@@ -12,6 +12,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::money::Grouped;
+use crate::ui::shown;
 use crate::ui::views::{Closed, Show};
 use crate::ui::visit::Visit;
 
@@ -45,13 +46,20 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
 /// `POST /sell/shows/{id}/cancel`
 pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let show = managed(&visit, &id).await?;
-    let body = json!({ "message": form.get("message") });
+    // Without the box, a busy sale could keep the show from being cancelled.
+    let sold = form.get("sold").parse::<u32>().ok().filter(|_| form.get("regardless").is_empty());
+    let body =
+        shown::with(&visit, sold.map(|sold| json!({ "ticketCount": sold })), json!({ "message": form.get("message") }));
     let cancelled = match form.get("final") {
         "" => Err(PageError::field("final", "required", "Tick the box to confirm")),
         _ => visit.api.post(format!("/api{}/cancel", show.path()), body).send().await,
     };
     match cancelled {
         Ok(_) => Ok(to_progress(&id)),
+        Err(error) if error.code() == shown::CHANGED => {
+            let changed = PageError::bad(shown::CHANGED, &shown::difference(&error));
+            render(&visit, show, error.status, form.refused(&changed)).await
+        }
         Err(error) if error.is_correctable() && !error.is_out_of_date() => {
             render(&visit, show, error.status, form.refused(&error)).await
         }

@@ -42,7 +42,7 @@ async fn a_buyer_asks_for_one_tickets_money_in_five_taps_and_the_organiser_answe
     organiser.go("/refund-requests").await;
     assert_eq!(organiser.violations().await, Vec::<String>::new());
     organiser.press("Refund £58.00").await;
-    organiser.wait_for("The refund is granted. Its seats go on sale again").await;
+    organiser.wait_for("The seats go on sale again").await;
 
     browser.go(&orders[0]).await;
     browser.css("#refunds .tag.good").await;
