@@ -184,7 +184,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::RecordExternalRefund { payment, amount_refunded_minor } => {
             compat::refunds::record_external_refund::run(entry, caller, *payment, *amount_refunded_minor)
         }
-        Command::RecordDispute { payment, status } => refunds::record_dispute::run(entry, caller, *payment, *status),
+        Command::RecordDispute { payment, status } => {
+            compat::refunds::record_dispute::run(entry, caller, *payment, *status)
+        }
         Command::RecordAuthorizationCancelled { payment } => {
             payments::record_authorization_cancelled::run(entry, caller, *payment)
         }
@@ -398,7 +400,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             compat::refunds::record_provider_refunds::run(entry, caller, (*payment, *version), refunds, *disputed_minor)
         }
         Command::ReportLostCharge { intent_id, report } => {
-            payments::report_lost_charge::run(entry, caller, intent_id, report)
+            compat::refunds::report_lost_charge::run(entry, caller, intent_id, report)
         }
         Command::RecordManualRefund { order, refund } => {
             refunds::record_manual_refund::run(entry, caller, *order, *refund)

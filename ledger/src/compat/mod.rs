@@ -1,12 +1,11 @@
-//! The rules that only older clusters, services and charges need, and the one current form of superseded commands.
+//! The rules that only old log entries and charges need, and the one current form of superseded commands.
 //!
 //! Commands are stored by position, so before version 8 each optional field needed a new command. `orders` converts
-//! in both directions. For a request it chooses the oldest command that can express it. That command works in a cluster
-//! of an older version, and its hash under an idempotency key is the same before and after an upgrade.
+//! in both directions. For a request it chooses the oldest command that can express it. Its hash under an idempotency
+//! key is then the same before and after an upgrade.
 //!
 //! Commands that decide differently, such as those in `refunds/`, have no common form and keep their own rules.
 
-pub mod edits;
 mod orders;
 pub(crate) mod refund_book;
 pub(crate) mod refunds;

@@ -18,7 +18,6 @@ pub(super) mod record_payments_elsewhere;
 pub(super) mod record_provider_rate;
 pub(super) mod record_reconciled;
 pub(super) mod record_voided;
-pub(super) mod report_lost_charge;
 pub(super) mod retry_capture;
 pub(super) mod set_payment_methods;
 pub(super) mod settle_lost_charge;

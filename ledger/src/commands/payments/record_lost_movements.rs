@@ -10,10 +10,9 @@
 //!
 //! Stories: "a lost charge has a journal", "a lost payment is no attempt".
 
-use super::report_lost_charge::reported_charge;
 use crate::command::ChargeReport;
 use crate::entities::{BALANCE_INSUFFICIENT, Dispute, LostChargeStatus, RefundStatus, WON_AFTER_ALL};
-use crate::entry::refunds::outside_refunds::{check_journal_room, check_room};
+use crate::entry::refunds::outside_refunds::{check_journal_room, check_room, reported_charge};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::{OrderId, RefundId};
 use crate::journal::{Bookkeeper, check_report, dispute_status};

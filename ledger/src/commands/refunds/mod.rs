@@ -2,7 +2,6 @@
 
 pub(super) mod answer_refund_request;
 pub(crate) mod ask_ticket_refund;
-pub(super) mod record_dispute;
 pub(super) mod record_manual_refund;
 pub(super) mod record_movements;
 pub(super) mod refund_lines;

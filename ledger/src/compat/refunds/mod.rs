@@ -1,7 +1,8 @@
-//! The commands that refund an order as a whole, or record refunds without a journal. Only old log entries, services
-//! and orders need them.
+//! The commands that refund an order as a whole, or record refunds without a journal. Only old log entries and
+//! orders need them.
 
 pub(crate) mod ask_refund;
+pub(crate) mod record_dispute;
 pub(crate) mod record_external_refund;
 pub(crate) mod record_late_money;
 pub(crate) mod record_lost_refund;
@@ -11,4 +12,5 @@ pub(crate) mod record_refund_failed;
 pub(crate) mod record_refund_pending;
 pub(crate) mod record_refund_result;
 pub(crate) mod record_refunded;
+pub(crate) mod report_lost_charge;
 pub(crate) mod untagged_refunds;

@@ -1,11 +1,13 @@
 //! The bounds on what the provider reports, and the rows of lost charges. Since version 7 of the cluster.
 
 use crate::command::{ReportedRefund, ReportedState};
-use crate::entities::{Journal, LostCharge, OrderRefund};
-use crate::entry::Entry;
-use crate::id::RefundId;
+use crate::entities::{Journal, LostCharge, OrderRefund, PaymentStatus};
+use crate::entry::{Entry, Stop};
+use crate::id::{OrderId, RefundId};
 use crate::limits::REFUNDS_PER_CHARGE_MAX;
+use crate::money::Currency;
 use crate::outcome::{Bound, Field, Refusal};
+use crate::query;
 use crate::refund_book::RefundBook;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -33,6 +35,35 @@ pub(crate) fn check_room(book: &RefundBook) -> Result<(), Refusal> {
 
 pub(crate) fn check_journal_room(journal: &Journal) -> Result<(), Refusal> {
     if journal.repayments.len() > REFUNDS_PER_CHARGE_MAX { Err(TOO_MANY) } else { Ok(()) }
+}
+
+/// Returns the lost charge that a report is about, or `None` if it has paid for its order.
+pub(crate) fn reported_charge<S: Write>(
+    entry: &Entry<S>,
+    intent_id: &str,
+    found: Option<(OrderId, u64, Currency)>,
+) -> Result<Option<LostCharge>, Stop> {
+    if let Some(mut stored) = query::lost_charge(entry.state, intent_id)? {
+        // It may yet complete its order, whose payment then needs this report.
+        if stored.tagged.in_transit.take().is_some() && found.is_none() {
+            return Err(Refusal::PaymentConflict.into());
+        }
+        return Ok(Some(stored));
+    }
+    let (order, amount_minor, currency) = found.ok_or(Refusal::PaymentNotFound)?;
+    Ok((!is_paid_by(entry, order, intent_id)?)
+        .then(|| LostCharge::found(order, amount_minor, currency, entry.now_ms())))
+}
+
+/// Returns whether a payment of the order accounts for the charge's money.
+fn is_paid_by<S: Write>(entry: &Entry<S>, order: OrderId, intent_id: &str) -> Result<bool, StoreError> {
+    for id in entry.order(order)?.map(|order| order.payments).unwrap_or_default() {
+        let named = entry.payment(id)?.filter(|payment| payment.intent_id.as_deref() == Some(intent_id));
+        if named.is_some_and(|payment| !matches!(payment.status, PaymentStatus::Voided | PaymentStatus::Declined)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 impl<S: Write> Entry<'_, S> {
