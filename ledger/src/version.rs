@@ -353,7 +353,7 @@ features! {
 
 impl Feature {
     /// Returns whether a cluster at `version` has the feature.
-    pub const fn enabled(self, version: Version) -> bool {
+    pub(crate) const fn enabled(self, version: Version) -> bool {
         version >= self.since()
     }
 }

@@ -133,10 +133,10 @@ const ABSENCES: &[Absence] = &[
         ],
     },
     Absence {
-        name: "outside the ledger, one file of each crate tests the cluster's version",
+        name: "outside the ledger, the only test of the cluster's version is `is_raised`",
         directories: &["raft/src", "events/relay/src", "events/src", "services/src", "api/src", "web/src", "cli/src"],
         words: &["Feature"],
-        except: &["services/src/versions.rs", "api/src/versions.rs", "web/src/ui/versions.rs"],
+        except: &[],
     },
     Absence {
         name: "simulated code spawns no thread and uses no real socket",

@@ -98,7 +98,7 @@ proptest! {
         let mut state = State::open(MemoryStore::default()).expect("a store in memory");
         let (mut model, mut walker) = (Model::default(), Walker::at(version));
         // `shows/trade_agreement.rs` compares the refunds of version 7 with their own model.
-        let steps = if Feature::RefundRecords.enabled(version) { without_money_back(&steps) } else { steps };
+        let steps = if version >= Feature::RefundRecords.since() { without_money_back(&steps) } else { steps };
         let mut batches = walker.opening(&policy);
         for step in std::iter::once(None).chain(steps.iter().map(Some)) {
             batches.extend(step.map(|step| walker.batch(step)));

@@ -281,7 +281,7 @@ impl Charge {
     }
 
     fn has_journal(&self) -> bool {
-        Feature::Journal.enabled(self.ledger.state.meta().version)
+        self.ledger.state.meta().version >= Feature::Journal.since()
     }
 
     pub fn first(&self, status: RefundStatus) -> Option<(RefundId, OrderRefund)> {

@@ -27,7 +27,7 @@ impl Model {
             (Command::RecordRefundFailed { failure, .. }, Captured | Refunded) if is_asked || refunded_minor > 0 => {
                 self.moved(id, Captured, None);
                 let payment = self.payments.get_mut(&id).expect("a payment");
-                if !Feature::LostDisputeEndsOrder.enabled(self.version) || payment.dispute != Some(Dispute::Lost) {
+                if self.version < Feature::LostDisputeEndsOrder.since() || payment.dispute != Some(Dispute::Lost) {
                     payment.refund = Some(Refund::Failed { reason: failure.clone() });
                 }
                 self.gave_back(id, 0);
@@ -44,7 +44,7 @@ impl Model {
                 let has_moved = payment.dispute == Some(Dispute::Lost) || *status == Dispute::Lost;
                 payment.version += 1;
                 payment.dispute = Some(*status);
-                if has_moved && Feature::LostDisputeEndsOrder.enabled(self.version) {
+                if has_moved && self.version >= Feature::LostDisputeEndsOrder.since() {
                     self.bank_has_moved_money(id);
                 }
             }
@@ -104,7 +104,7 @@ impl Model {
     /// Records that the buyer has all their money. Since version 2 this ends the order.
     pub(super) fn refunded(&mut self, id: PaymentId) {
         self.moved(id, PaymentStatus::Refunded, None);
-        if Feature::OrderRefunds.enabled(self.version) {
+        if self.version >= Feature::OrderRefunds.since() {
             self.gave_back(id, self.orders[&self.payments[&id].order].price_minor());
         }
     }
@@ -114,7 +114,7 @@ impl Model {
     fn gave_back(&mut self, id: PaymentId, refunded_minor: u64) {
         let payment = self.payments.get_mut(&id).expect("a payment");
         payment.refunded_minor = refunded_minor;
-        let is_lost = Feature::LostDisputeEndsOrder.enabled(self.version) && payment.dispute == Some(Dispute::Lost);
+        let is_lost = self.version >= Feature::LostDisputeEndsOrder.since() && payment.dispute == Some(Dispute::Lost);
         let (order_id, is_refunded) = (payment.order, is_lost || payment.status == PaymentStatus::Refunded);
         let order = self.orders.get_mut(&order_id).expect("an order");
         let refunded_minor = if is_lost { order.price_minor() } else { refunded_minor };

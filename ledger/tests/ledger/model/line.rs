@@ -128,7 +128,7 @@ impl Model {
                 return Err(Refusal::TooMany { what, max });
             }
         }
-        if Feature::UnpaidTimeCoolsDown.enabled(self.version) {
+        if self.version >= Feature::UnpaidTimeCoolsDown.since() {
             self.check_cooldown(user)?;
         }
         let Some(Reply::Place { place, .. }) = self.said else { return Ok(Reply::Done) };

@@ -171,9 +171,9 @@ impl Model {
         let settled = self.decide(&submitted.actor, &submitted.command);
         let try_again = match &settled {
             Err(Refusal::TicketReserved { .. } | Refusal::PaymentInProgress { .. }) => {
-                Feature::RetryableRefusals.enabled(self.version)
+                self.version >= Feature::RetryableRefusals.since()
             }
-            Err(Refusal::LineClosed { .. }) => Feature::RetryableLineClosed.enabled(self.version),
+            Err(Refusal::LineClosed { .. }) => self.version >= Feature::RetryableLineClosed.since(),
             Err(
                 Refusal::Forbidden
                 | Refusal::CoolingDown { .. }

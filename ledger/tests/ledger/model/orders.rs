@@ -191,7 +191,7 @@ impl Model {
     }
 
     pub(super) fn held_unpaid(&mut self, user: UserId, held_ms: u64, ended_ms: u64) {
-        if Feature::UnpaidTimeCoolsDown.enabled(self.version) {
+        if self.version >= Feature::UnpaidTimeCoolsDown.since() {
             let unpaid = &mut self.users.get_mut(&user).expect("a buyer").unpaid;
             *unpaid = (unpaid.0 + held_ms, unpaid.1.max(ended_ms));
         }
@@ -208,7 +208,7 @@ impl Model {
 
     /// Ends the locks on the tickets of a seller who was banned or erased.
     pub(super) fn close_seller(&mut self, seller: UserId) {
-        let sells = |id: &&TicketId| Feature::RightsEnd.enabled(self.version) && self.tickets[*id].seller == seller;
+        let sells = |id: &&TicketId| self.version >= Feature::RightsEnd.since() && self.tickets[*id].seller == seller;
         for ticket in self.tickets.keys().filter(sells).copied().collect::<Vec<_>>() {
             if let Holding::Locked { order } = self.tickets[&ticket].holding {
                 self.release(order, CancelReason::Withdrawn);

@@ -96,7 +96,7 @@ impl Model {
             }
             (Command::RecordVoided { .. }, Requested, _)
             | (Command::RecordVoided { .. }, Authorized, Some(PaymentStep::Void)) => {
-                let is_excused = payment.status == Authorized && Feature::HoldersAdmitted.enabled(self.version);
+                let is_excused = payment.status == Authorized && self.version >= Feature::HoldersAdmitted.since();
                 self.moved(id, Voided, None);
                 self.attempt_failed(order, id, is_excused);
             }
@@ -219,7 +219,8 @@ impl Model {
             return Err(Refusal::NotRefundable { order: id });
         }
         let payment = *order.payments.last().expect("a complete order was paid");
-        if Feature::LostDisputeEndsOrder.enabled(self.version) && self.payments[&payment].dispute == Some(Dispute::Lost)
+        if self.version >= Feature::LostDisputeEndsOrder.since()
+            && self.payments[&payment].dispute == Some(Dispute::Lost)
         {
             return Ok(Reply::Payment { payment, order: id });
         }

@@ -111,7 +111,7 @@ impl Model {
     fn retitle(&mut self, id: TicketId, title: &str) {
         let ticket = self.tickets.get_mut(&id).expect("a ticket");
         let was = std::mem::replace(&mut ticket.title, title.into());
-        if was == title || !Feature::Shows.enabled(self.version) {
+        if was == title || self.version < Feature::Shows.since() {
             return;
         }
         ticket.retitled_version = ticket.version;

@@ -58,7 +58,7 @@ pub struct History {
 
 impl History {
     pub fn new(first_version: Version) -> History {
-        History { may_have_duplicates: !Feature::Shows.enabled(first_version), ..History::default() }
+        History { may_have_duplicates: first_version < Feature::Shows.since(), ..History::default() }
     }
 
     pub fn check(&mut self, world: &World, tally: &mut Tally) -> Checked {

@@ -48,7 +48,7 @@ fn is_deleted(world: &World, ticket: &Ticket) -> bool {
 
 /// Returns whether the last entry, which began at `version`, may have expired this order without noting who placed it.
 pub fn may_forget_buyer(world: &World, version: Version, before: &Order) -> bool {
-    !Feature::LateLimits.enabled(version) && before.status.holds_tickets() && before.deadline_ms <= world.now_ms()
+    version < Feature::LateLimits.since() && before.status.holds_tickets() && before.deadline_ms <= world.now_ms()
 }
 
 /// Returns the user against whose limit the ledger counts an order.
@@ -73,10 +73,10 @@ pub struct Remainders {
 impl Remainders {
     /// Notes the remainders of the last entry, which began at `version`.
     pub fn learn(&mut self, world: &World, version: Version) {
-        if !Feature::RecoveredRemainders.enabled(version) {
+        if version < Feature::RecoveredRemainders.since() {
             self.learn_refunds(world);
         }
-        if !Feature::DisputeRemainders.enabled(version) {
+        if version < Feature::DisputeRemainders.since() {
             self.learn_disputes(world);
         }
     }

@@ -94,7 +94,7 @@ impl Plan {
         if names.contains(&steps::BANK_TRANSFERS.name) {
             names.push(dice.any(steps::BESIDE_BANK_TRANSFERS));
         }
-        if !Feature::Shows.enabled(version) {
+        if version < Feature::Shows.since() {
             names.push(steps::LOOSE_TICKETS.name);
         }
         let topics: Vec<_> = TOPICS.iter().filter(|topic| names.contains(&topic.name)).collect();

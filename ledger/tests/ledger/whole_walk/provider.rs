@@ -45,7 +45,7 @@ impl Provider {
     pub fn note_restore(&mut self, version: Version) {
         for charge in self.charges.values_mut() {
             charge.has_news = true;
-            charge.is_invented |= !Feature::Journal.enabled(version);
+            charge.is_invented |= version < Feature::Journal.since();
         }
     }
 

@@ -106,7 +106,7 @@ impl Deref for World {
 
 impl World {
     pub fn has(&self, feature: Feature) -> bool {
-        feature.enabled(self.state.meta().version)
+        self.state.meta().version >= feature.since()
     }
 
     pub fn now_ms(&self) -> u64 {
