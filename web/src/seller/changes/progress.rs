@@ -5,12 +5,15 @@ use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::jobs::{JobView, JobsView, KindView, StatusView, SumsView};
 
-use super::shared::{home, managed, people};
+use super::shared::{home, is_own, managed, people};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::money::{Count, Grouped, of_minor};
-use crate::ui::views::{Closed, Show};
+use crate::ui::views::{Closed, IssuedExt, Order, OrderExt, Show};
 use crate::ui::visit::Visit;
+
+/// Pages of 100 orders in a list.
+const PAGES_MAX: usize = 10;
 
 pub type Kind = KindView;
 
@@ -54,10 +57,10 @@ impl JobExt for Job {
                 format!("{} of {} tickets", self.tickets_done.grouped(), self.tickets.grouped())
             }
             Status::Running => {
-                format!("Emails queued for {} of {}", self.notices.grouped(), people(self.people.grouped()))
+                format!("{} of {}", self.notices.grouped(), people(self.people.grouped()))
             }
             _ if self.notices == 0 => "No emails".into(),
-            _ => format!("Emails queued for {}", people(self.notices.grouped())),
+            _ => format!("Concerns {}", people(self.notices.grouped())),
         }
     }
 }
@@ -121,6 +124,26 @@ struct ProgressPage {
     progress: Progress,
     /// The box office owes buyers money.
     has_repayments: bool,
+    /// The orders whose refund has failed.
+    failed: Listed,
+    /// The orders whose buyers get no email.
+    unreached: Listed,
+}
+
+/// The first orders of a show that have a problem.
+#[derive(Default)]
+struct Listed {
+    orders: Vec<Order>,
+    /// There may be more.
+    is_cut: bool,
+}
+
+impl Listed {
+    async fn read(visit: &Visit, show: &Show, problem: &str) -> Result<Listed, PageError> {
+        let path = format!("/api{}/orders", show.path());
+        let (orders, is_whole) = visit.api.rows(&path, &[("problem", problem)], PAGES_MAX).await?;
+        Ok(Listed { orders, is_cut: !is_whole })
+    }
 }
 
 /// `GET /sell/shows/{id}/changes`
@@ -130,5 +153,16 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     let is_cancelled = show.closed == Some(Closed::Cancelled);
     let due = visit.api.get(format!("/api{}/orders?repayment=due&limit=1", show.path())).uncounted();
     let has_repayments = due.json::<Vec<serde::de::IgnoredAny>>().await.is_ok_and(|orders| !orders.is_empty());
-    ok(&ProgressPage { chrome: Chrome::new(&visit, "sell"), show, home, is_cancelled, progress, has_repayments })
+    let (mut failed, mut unreached) = Default::default();
+    // Both lists read all orders, so they wait while a job runs, and the page reloads for its progress.
+    if is_own(&visit, &show) && !progress.jobs.iter().any(Job::is_running) {
+        if progress.has_failures() {
+            failed = Listed::read(&visit, &show, "refund_failed").await?;
+        }
+        if progress.jobs.iter().any(|job| job.kind != Kind::Reminder) {
+            unreached = Listed::read(&visit, &show, "no_email").await?;
+        }
+    }
+    let chrome = Chrome::new(&visit, "sell");
+    ok(&ProgressPage { chrome, show, home, is_cancelled, progress, has_repayments, failed, unreached })
 }

@@ -45,6 +45,7 @@ pub async fn own_shows(visit: &Visit, with_past: bool) -> Result<(Vec<Show>, boo
 pub struct ListedEvent {
     /// That of its next date.
     pub card: Card,
+    /// How many of its dates are not cancelled.
     pub dates: usize,
     /// How many of its dates are not published.
     pub drafts: usize,
@@ -55,7 +56,8 @@ pub struct ListedEvent {
 
 impl ListedEvent {
     async fn read(visit: &Visit, dates: &[Show]) -> Result<ListedEvent, PageError> {
-        let (first, takings) = (&dates[0], stats::takings(visit, dates).await?);
+        let takings = stats::takings(visit, dates).await?;
+        let first = dates.iter().find(|date| !date.is_cancelled()).unwrap_or(&dates[0]);
         let page = match dates.len() {
             _ if !first.is_organised() => "/tickets",
             1 => "",
@@ -63,7 +65,7 @@ impl ListedEvent {
         };
         Ok(ListedEvent {
             card: Card::of(first),
-            dates: dates.len(),
+            dates: dates.iter().filter(|date| !date.is_cancelled()).count(),
             drafts: dates.iter().filter(|date| date.is_draft()).count(),
             counts: stats::counts(dates),
             path: format!("/sell{}{page}", first.path()),

@@ -8,6 +8,7 @@ use askama::Template;
 use axum::response::Response;
 use holdfast_api::model::deliveries::DeliveriesView;
 use holdfast_api::model::sales::{CauseView, SaleView};
+use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::text::guard_formula;
 use http::Uri;
@@ -39,6 +40,7 @@ trait SaleExt {
     /// Returns the state in one word.
     fn state(&self) -> &'static str;
     fn is_refunded(&self) -> bool;
+    fn has_failed_refund(&self) -> bool;
     /// Returns whether the buyer has resold the ticket, and was refunded for it.
     fn is_resold(&self) -> bool;
     /// Returns whether the seller can put the ticket on sale again. A dispute that was lost before cluster version 4
@@ -77,6 +79,7 @@ impl SaleExt for Sale {
 
     fn state(&self) -> &'static str {
         match self.order_status {
+            _ if self.has_failed_refund() => "refund failed",
             _ if self.is_resold() => "resold",
             OrderStatus::Complete if self.is_refunded() => "refunded",
             OrderStatus::Complete if self.refunded().is_some() => "partly refunded",
@@ -88,6 +91,10 @@ impl SaleExt for Sale {
 
     fn is_refunded(&self) -> bool {
         self.is_free() || self.charged_back
+    }
+
+    fn has_failed_refund(&self) -> bool {
+        self.open_refund == Some(RefundState::Failed)
     }
 
     fn is_resold(&self) -> bool {

@@ -39,9 +39,10 @@ pub fn earned<'a>(takings: impl Iterator<Item = &'a Takings>) -> Option<String> 
     sums.into_iter().map(|(currency, minor)| money::of_minor(minor, currency)).reduce(|all, next| all + " and " + &next)
 }
 
-/// Adds up the seller's own tickets.
+/// Adds up the seller's own tickets, without those of cancelled dates.
 pub fn counts(dates: &[Show]) -> Counts {
-    let sum = |of: fn(Counts) -> Count| Count(dates.iter().map(|date| of(date.own.unwrap_or(date.counts)).0).sum());
+    let counts = || dates.iter().filter(|date| !date.is_cancelled()).map(|date| date.own.unwrap_or(date.counts));
+    let sum = |of: fn(Counts) -> Count| Count(counts().map(|counts| of(counts).0).sum());
     Counts {
         free: sum(|it| it.free),
         locked: sum(|it| it.locked),

@@ -5,6 +5,7 @@ use holdfast_intake::display;
 use holdfast_language::t;
 
 use super::show::{Category, Show};
+use crate::ui::money::Count;
 
 /// Names days: `Sat 5 Jul and Sun 6 Jul`.
 pub fn days_label<'a>(days: impl IntoIterator<Item = &'a DayView>) -> String {
@@ -53,6 +54,15 @@ impl Show {
             None if !self.day_times.is_empty() && self.has_day_tickets() => t!("event-all-days").into(),
             None => String::new(),
         }
+    }
+
+    /// Returns the name of each day, and the sold tickets that admit on it. Empty without day tickets.
+    pub fn sold_by_day(&self) -> Vec<(String, Count)> {
+        let sold = |day: &DayView| {
+            let admits = |category: &&Category| category.days.as_ref().is_none_or(|days| days.contains(&day.number));
+            Count(self.categories.iter().filter(admits).map(|category| category.counts.sold.0).sum())
+        };
+        self.day_times.iter().filter(|_| self.has_day_tickets()).map(|day| (days_label([day]), sold(day))).collect()
     }
 
     /// Returns the number and the name of each day, if it has several.

@@ -30,7 +30,7 @@ struct DocumentsPage {
     documents: Vec<Receipt>,
     /// Whether the visitor is the order's buyer.
     is_buyer: bool,
-    /// Whether the visitor is on the staff of an organised show's seller, in a cluster that corrects receipts.
+    /// Whether the visitor is on the staff of an organised show's seller, and the order has a customer to add.
     may_correct: bool,
     notice: &'static str,
     alert: String,
@@ -54,10 +54,8 @@ impl DocumentsPage {
         let views = read(visit, id).await?;
         let is_buyer = own_order(visit, id).await.is_ok();
         let chrome = Chrome::new(visit, "orders");
-        let is_correctable = |view: &ReceiptView| {
-            (!is_buyer || visit.is(&view.seller_id.to_string()))
-                && view.lines.iter().any(|line| line.category.is_some())
-        };
+        let is_correctable =
+            |view: &ReceiptView| (!is_buyer || visit.is(&view.seller_id.to_string())) && view.correctable;
         Ok(DocumentsPage {
             may_correct: views.iter().any(is_correctable),
             chrome,

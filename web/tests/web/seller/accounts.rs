@@ -170,7 +170,7 @@ async fn staff_correct_the_customer_of_a_receipt() {
 
     let cash = json!({"categoryId": floor, "quantity": 1, "method": "cash", "name": "Ada Example"});
     let receipts = format!("/orders/{}/receipts", show.send("POST", "/issue", cash).await.is(201).id());
-    office.submit(&receipts, &format!("{receipts}/correction"), &[]).await.is(409).has("no answer for the receipt");
+    office.get(&receipts).await.is(200).has("Receipt A-").has_not("Correct the receipt");
 }
 
 #[tokio::test(start_paused = true)]

@@ -13,6 +13,7 @@ mod organising;
 mod payouts;
 mod productions;
 mod relisting;
+mod reports;
 mod sales;
 mod selling;
 mod show_changes;

@@ -40,7 +40,7 @@ async fn an_event_is_moved_and_cancelled_with_one_form_each() {
         assert_eq!(browser.violations().await, [""; 0]);
         taps.tap("#move-show", "Changes and messages").await;
         taps.assert_at_most(4);
-        assert_finished(&browser, "Emails queued for 2 people").await;
+        assert_finished(&browser, "Concerns 2 people").await;
 
         browser.go(&format!("/sell{page}/message")).await;
         assert_eq!(browser.violations().await, [""; 0]);

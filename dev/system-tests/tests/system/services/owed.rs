@@ -84,6 +84,24 @@ async fn a_failed_refund_is_settled_in_the_dashboard_or_in_another_way() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_organiser_sees_which_refund_of_a_cancellation_has_failed() {
+    let shop = Shop::open().await;
+    let show = shop.show().await;
+    let (repaid, owed) = (shop.buy_some(&show, 1, "pm_card_visa").await, shop.buy_some(&show, 1, "pm_card_visa").await);
+    let cancelled = shop.post(&shop.people.seller, &format!("/api/shows/{show}/cancel"), json!({})).await;
+    assert_eq!(cancelled.status, 202, "{cancelled:?}");
+    shop.until_refunds(&repaid, &[("done", 4_000)]).await;
+    shop.until_refunds(&owed, &[("done", 4_000)]).await;
+    shop.fail_last_refund(&owed).await;
+    shop.until_refunds(&owed, &[("failed", 4_000)]).await;
+
+    let progress = shop.page_of(&shop.people.seller, &format!("/sell/shows/{show}/changes")).await;
+    assert!(progress.contains(&owed.order) && !progress.contains(&repaid.order), "{progress}");
+    let sales = shop.page_of(&shop.people.seller, "/sell/sales").await;
+    assert_eq!([">Refund failed<", ">Refunded<"].map(|tag| sales.matches(tag).count()), [1, 1], "{sales}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_refund_in_flight_keeps_its_amount() {
     let shop = Shop::open().await;
     let bought = shop.buy_some(&shop.show().await, 3, "pm_card_visa").await;

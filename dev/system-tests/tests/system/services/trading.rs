@@ -174,8 +174,12 @@ impl Shop {
 
     /// Returns a page as the operator sees it.
     pub async fn page(&self, path: &str) -> String {
+        self.page_of(&self.people.operator, path).await
+    }
+
+    pub async fn page_of(&self, reader: &Account, path: &str) -> String {
         let request = http(WAIT).get(format!("{}{path}", self.deployment.cluster.urls()[0]));
-        let response = request.header("cookie", self.people.operator.cookie()).send().await.expect("a response");
+        let response = request.header("cookie", reader.cookie()).send().await.expect("a response");
         assert_eq!(response.status(), 200, "{path}");
         response.text().await.expect("a page")
     }
