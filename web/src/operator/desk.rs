@@ -67,8 +67,6 @@ pub struct OperatorLayout {
     /// The reason why the last action failed, or its result.
     pub alert: String,
     pub notice: &'static str,
-    /// The link to this page asked for the form of a refund.
-    pub opens_refund: bool,
 }
 
 impl OperatorLayout {
@@ -81,14 +79,10 @@ impl OperatorLayout {
         let asked = ListQuery::of(uri);
         let notice = match asked.done.as_str() {
             "claimed" => "This account now runs the service.",
-            "released" => "The lock is released.",
             "refund" => "The refund is in progress.",
-            "refused" => "The request is refused. The buyer reads your reason at the order.",
             "capture" => "The capture is being retried.",
-            "paid" => "The refund is recorded as paid in another way.",
             "resume" => "The show is on sale again.",
             "keep" => "The money is kept.",
-            "settled" => "The overpayment is no longer listed.",
             "banned" => "The account is banned.",
             "unbanned" => "The account is no longer banned.",
             "roles" => "The roles are set.",
@@ -111,7 +105,7 @@ impl OperatorLayout {
             _ => "",
         };
         let is_admin = visit.viewer.as_ref().is_some_and(Viewer::is_admin);
-        let desk = OperatorLayout { tab, is_admin, alert: String::new(), notice, opens_refund: asked.open == "refund" };
+        let desk = OperatorLayout { tab, is_admin, alert: String::new(), notice };
         Ok((Chrome::new(visit, "operator"), desk))
     }
 
@@ -147,7 +141,6 @@ pub struct ListQuery {
     pub status: String,
     pub cursor: String,
     pub done: String,
-    pub open: String,
 }
 
 impl ListQuery {

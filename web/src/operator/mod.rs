@@ -16,7 +16,6 @@ mod owed;
 mod payment_methods;
 mod payments;
 mod payouts;
-mod refunds;
 mod rooms;
 mod search;
 mod sellers;
@@ -34,11 +33,6 @@ pub fn routes() -> PageRoutes {
         .page("/operator/system", Load::Exempt, cluster::show)
         .page("/operator/locks", Load::Exempt, orders::locks)
         .page("/operator/orders", Load::Exempt, orders::search)
-        .page("/operator/orders/{id}", Load::Exempt, orders::show)
-        .form("/operator/orders/{id}", "/release", Load::Exempt, orders::release)
-        .form("/operator/orders/{id}", "/refund", Load::Exempt, orders::refund)
-        .merge(refunds::routes())
-        .form("/operator/orders/{id}", "/refuse-refund", Load::Exempt, orders::refuse_refund)
         .page("/operator/refunds", Load::Exempt, orders::refund_requests)
         .page("/operator/users", Load::Exempt, users::search)
         .page("/operator/users/{id}", Load::Exempt, users::show)

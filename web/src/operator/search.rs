@@ -22,6 +22,8 @@ use crate::ui::when::MomentExt;
 const REQUESTS_MAX: usize = 40;
 /// People and shows on the page of all results.
 const OTHERS: &str = "10";
+/// The beginning of a cursor that has passed the addresses, and continues among names and events.
+const WORDS: &str = "words-";
 
 /// One page of results, and the cursor of the next.
 pub struct Found<T> {
@@ -71,20 +73,38 @@ impl OrderRow {
     }
 }
 
-/// Returns orders by number, by the id of an order, a ticket or a user, or by any part of an address. The cursor of the
-/// result is the URL of the next page.
+/// Returns orders by their number or by the id of an order, a ticket or a user, then those with a part of an address, and
+/// then those with the words in a name or an event. The cursor of the result is the URL of the next page.
 pub async fn orders(api: &Api, asked: &ListQuery) -> Result<Found<OrderRow>, PageError> {
-    let Found { mut rows, next } = find::<Order>(api, "orders", asked, ROWS).await?;
+    let text = asked.q.trim();
+    let (mut found, words_cursor) = match asked.cursor.strip_prefix(WORDS) {
+        Some(cursor) => (Found { rows: Vec::new(), next: None }, cursor),
+        None => (find::<Order>(api, "orders", asked, ROWS).await?, ""),
+    };
     // An address may look like a number, so both are found.
-    if let Some(id) = order_id(asked.q.trim()).filter(|_| asked.cursor.is_empty())
+    if let Some(id) = order_id(text.trim_start_matches('#')).filter(|_| asked.cursor.is_empty())
         && let Ok(order) = api.get(format!("/api/operator/orders/{id}")).json::<Order>().await
     {
-        rows.retain(|other| other.id != order.id);
-        rows.insert(0, order);
+        found.rows.retain(|other| other.id != order.id);
+        found.rows.insert(0, order);
+    }
+    let (mut rows, mut next) = (OrderRow::all(api, found.rows).await, found.next);
+    // Only addresses have an index, so a search that can be nothing else reads no other orders.
+    if next.is_none() && !text.is_empty() && !text.contains('@') && text.parse::<Id>().is_err() {
+        let pairs = query(&[("words", text), ("status", &asked.status), ("limit", ROWS), ("cursor", words_cursor)]);
+        let response = api.get(format!("/api/operator/orders{pairs}")).uncounted().send().await?;
+        let (mut more, part) = (OrderRow::all(api, response.json()?).await, text.to_lowercase());
+        let is_listed = |row: &OrderRow| {
+            rows.iter().any(|other| other.order.id == row.order.id)
+                || row.buyer.contains('@') && row.buyer.to_lowercase().contains(&part)
+        };
+        more.retain(|row| !is_listed(row));
+        rows.extend(more);
+        next = response.next_cursor().map(|cursor| format!("{WORDS}{cursor}"));
     }
     let link = |cursor: String| query(&[("q", asked.q.trim()), ("status", &asked.status), ("cursor", &cursor)]);
     let next = next.map(|cursor| format!("/operator/orders{}", link(cursor)));
-    Ok(Found { rows: OrderRow::all(api, rows).await, next })
+    Ok(Found { rows, next })
 }
 
 #[derive(Template)]

@@ -2,7 +2,7 @@
 
     python3 smtp.py --listen 127.0.0.1:0 --folder mails [--only-from shop.example] [--accept-after 65] [--silent]
 
-It prints `ready: URL`, then one line for each mail that it took or refused.
+It prints `ready: URL`, then one line for each mail that it took or refused. No domain has the mailbox `nobody`.
 """
 
 import argparse
@@ -90,6 +90,9 @@ class Conversation(socketserver.StreamRequestHandler):
             self.refuse(
                 f"reader {reader}", "553 5.6.7 non-ASCII addresses are not permitted"
             )
+        elif reader.startswith("nobody@"):
+            # A mailbox that does not exist: https://www.rfc-editor.org/rfc/rfc3463#section-3.2
+            self.refuse(f"reader {reader}", "550 5.1.1 no such mailbox")
         else:
             self.readers.append(reader)
             self.say("250 2.1.5 ok")

@@ -1,11 +1,16 @@
-//! The box office of a show: the counter, its totals, and the show's orders. The API decides who may use each page.
+//! The box office of a show: the counter, its totals, and the show's orders. Operators share the page of an
+//! order. The API decides who may use each page.
 
 pub mod bank_transfers;
 mod choice;
 mod counter;
 mod exchange;
 mod import;
+mod operator_details;
+mod operator_forms;
 mod order;
+mod order_forms;
+mod order_notice;
 mod orders;
 mod proposal;
 mod shows;
@@ -27,19 +32,13 @@ pub fn routes() -> PageRoutes {
         .page("/sell/shows/{id}/import", Load::Exempt, import::ask)
         .form("/sell/shows/{id}/import", "", Load::Exempt, import::send)
         .page("/sell/shows/{id}/orders", Load::Exempt, orders::show)
-        .page("/sell/shows/{id}/orders/{order}", Load::Exempt, order::show)
+        .page(order::FOR_STAFF, Load::Exempt, order::show)
+        .page(order::FOR_OPERATORS, Load::Exempt, order::show)
         .page("/sell/shows/{id}/orders/{order}/tickets.pdf", Load::Exempt, order::pdf)
         .page("/sell/shows/{id}/orders/{order}/exchange", Load::Exempt, exchange::show)
         .form("/sell/shows/{id}/orders/{order}/exchange", "", Load::Exempt, exchange::save)
-        .form("/sell/shows/{id}/orders/{order}", "/refund", Load::Exempt, order::refund_tickets)
-        .form("/sell/shows/{id}/orders/{order}", "/refund-amount", Load::Exempt, order::refund_amount)
-        .form("/sell/shows/{id}/orders/{order}", "/relist", Load::Exempt, order::relist)
-        .form("/sell/shows/{id}/orders/{order}", "/repaid", Load::Exempt, order::record_repaid)
-        .form("/sell/shows/{id}/orders/{order}", "/unpaid", Load::Exempt, order::record_unpaid)
-        .form("/sell/shows/{id}/orders/{order}", "/withdraw-refunds", Load::Exempt, order::withdraw_refunds)
-        .form("/sell/shows/{id}/orders/{order}", "/email", Load::Exempt, order::correct_email)
-        .form("/sell/shows/{id}/orders/{order}", "/name", Load::Exempt, order::correct_name)
-        .form("/sell/shows/{id}/orders/{order}", "/resend", Load::Exempt, order::resend)
+        .merge(order_forms::routes())
+        .merge(operator_forms::routes())
         .page("/sell/shows/{id}/orders/{order}/payment-request.pdf", Load::Exempt, bank_transfers::pdf)
         .form("/sell/shows/{id}/orders/{order}", "/confirm", Load::Exempt, bank_transfers::confirm)
         .form("/sell/shows/{id}/orders/{order}", "/pay-by", Load::Exempt, bank_transfers::reschedule)

@@ -1,27 +1,36 @@
-//! One order of a show, as its staff see it, and what they do with it.
+//! The page of an order, for its show's staff and for operators. It has two addresses, because an order may have no
+//! show, or several. At both, the visitor's roles decide what it shows and offers.
 
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_intake::price::{self, Expected};
+use holdfast_api::model::deliveries::DeliveryHoldName;
+use holdfast_api::model::refunds::RefundView;
+use holdfast_events::wire::refunds::{RefundChannel, RefundHold};
 use holdfast_language::Locale;
-use holdfast_ledger::id::TicketId;
-use holdfast_ledger::money::Currency;
 use http::Uri;
-use serde_json::json;
+use serde::Deserialize;
 
+use super::operator_details::OperatorDetails;
+use super::order_notice::notice;
 use super::shows::read_show;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
-use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{BankTransferExt, IssuedExt, Line, Order, OrderExt, OrderRefundsExt, RefundExt, Show};
+use crate::ui::views::open_payment::OpenPaymentExt;
+use crate::ui::views::{
+    BankTransferExt, IssuedExt, Line, LineExt, Order, OrderExt, OrderRefundsExt, RefundExt, SeatExt, Show,
+};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
+use crate::ui::{back_office, shown};
 use crate::wallet::my_tickets::pdf_of;
+
+pub const FOR_STAFF: &str = "/sell/shows/{id}/orders/{order}";
+pub const FOR_OPERATORS: &str = "/operator/orders/{order}";
 
 /// The ids of the show and the order.
 pub type Ids = (String, String);
@@ -31,33 +40,198 @@ pub fn path((show, order): &Ids) -> String {
     format!("/shows/{}/orders/{}", encoded(show), encoded(order))
 }
 
+/// The parameters of either address. A form that is sent to one acts in its role.
+#[derive(Deserialize)]
+pub struct OrderPath {
+    /// `None` at the operators' address.
+    #[serde(rename = "id")]
+    pub show: Option<String>,
+    pub order: String,
+}
+
+impl OrderPath {
+    fn below(&self, staff_prefix: &str, operators_prefix: &str) -> String {
+        match &self.show {
+            Some(show) => format!("{staff_prefix}{}", path(&(show.clone(), self.order.clone()))),
+            None => format!("{operators_prefix}/operator/orders/{}", encoded(&self.order)),
+        }
+    }
+
+    pub fn api(&self) -> String {
+        self.below("/api", "/api")
+    }
+
+    /// Leads to the order's page, which reports what was `done`, or shows it with the reason why it was not.
+    pub async fn respond(
+        &self,
+        visit: &Visit,
+        form: &Form,
+        done: Result<&str, PageError>,
+    ) -> Result<Response, PageError> {
+        match done {
+            Ok(done) => Ok(go(&format!("{}?done={done}", self.below("/sell", "")))),
+            Err(error) if error.is_correctable() => {
+                let (form_state, alert) = (form.refused(&error), refusal_message(&error));
+                page(error.status, &OrderPage { form_state, alert, ..OrderPage::read(visit, self).await? })
+            }
+            Err(error) => Err(error),
+        }
+    }
+}
+
+/// Responds to a form of the staff, as [`OrderPath::respond`] does.
+pub(super) async fn settled(
+    visit: &Visit,
+    (show, order): &Ids,
+    form: &Form,
+    done: Result<&str, PageError>,
+) -> Result<Response, PageError> {
+    OrderPath { show: Some(show.clone()), order: order.clone() }.respond(visit, form, done).await
+}
+
+/// Returns why staff should think twice before they refund a ticket.
+pub fn warning(line: &Line) -> Option<&'static str> {
+    match line.custody.as_deref() {
+        Some("resold") => Some("Resold: its new buyer keeps their ticket"),
+        _ if line.admitted_at.is_some() => Some("Already used"),
+        Some("transferred") => Some("Transferred: its new holder loses it"),
+        Some(_) => Some("Listed for resale"),
+        None => None,
+    }
+}
+
 #[derive(Template)]
 #[template(path = "box_order.html")]
 struct OrderPage {
     chrome: Chrome,
-    show: Show,
     order: Order,
+    /// The issued order with all its dates, if it has others.
+    all_dates: Option<Order>,
+    /// `None` unless the visitor is on the staff of this show, and the page has only its tickets.
+    show: Option<Show>,
+    /// `None` unless the visitor is an operator, and the page has all tickets of the order.
+    operator: Option<OperatorDetails>,
+    /// The visitor has come as an operator, or is nothing else here.
+    as_operator: bool,
+    /// The link to this page asks for the form of a refund.
+    opens_refund: bool,
     form_state: FormState,
     key: String,
-    notice: &'static str,
+    notice: String,
     alert: String,
 }
 
+async fn read_for_staff(visit: &Visit, ids: &Ids) -> Result<(Show, Order), PageError> {
+    let show = read_show(visit, &ids.0).await?;
+    Ok((show, visit.api.get(format!("/api{}", path(ids))).json().await?))
+}
+
+/// Reads all dates of an issued order that an exchange may have spread over several. A repayment settles whole refunds,
+/// so those that `part` is owed get their whole amounts.
+async fn read_all_dates(visit: &Visit, part: &mut Order) -> Result<Option<Order>, PageError> {
+    if part.method.is_none() || part.exchanged.is_empty() || !part.may_refund {
+        return Ok(None);
+    }
+    let whole: Order = visit.api.get(format!("/api/orders/{}", part.id)).uncounted().json().await?;
+    for refund in part.refunds.iter_mut().filter(|refund| refund.can_be_withdrawn()) {
+        if let Some(all) = whole.refunds.iter().find(|all| all.id == refund.id) {
+            refund.amount_minor = all.amount_minor;
+        }
+    }
+    Ok(Some(whole).filter(|whole| whole.tickets.len() > part.tickets.len()))
+}
+
 impl OrderPage {
-    async fn read(visit: &Visit, ids: &Ids) -> Result<OrderPage, PageError> {
-        let show = read_show(visit, &ids.0).await?;
-        let order = visit.api.get(format!("/api{}", path(ids))).json().await?;
-        let (chrome, form_state, key) = (Chrome::new(visit, back_office::ORDERS), FormState::default(), fresh_key());
-        Ok(OrderPage { chrome, show, order, form_state, key, notice: "", alert: String::new() })
+    async fn read(visit: &Visit, at: &OrderPath) -> Result<OrderPage, PageError> {
+        let (show, mut order, operator) = match (&at.show, visit.signed_in()?.is_operator()) {
+            (_, true) => OrderPage::read_for_operator(visit, at).await?,
+            (Some(show), false) => {
+                let (show, order) = read_for_staff(visit, &(show.clone(), at.order.clone())).await?;
+                (Some(show), order, None)
+            }
+            (None, false) => return Err(PageError::forbidden()),
+        };
+        let all_dates = read_all_dates(visit, &mut order).await?;
+        let as_operator = at.show.is_none() || show.is_none();
+        let chrome = Chrome::new(visit, if as_operator { "operator" } else { back_office::ORDERS });
+        let (opens_refund, form_state, notice, alert) = Default::default();
+        let key = fresh_key();
+        Ok(OrderPage {
+            chrome,
+            order,
+            all_dates,
+            show,
+            operator,
+            as_operator,
+            opens_refund,
+            form_state,
+            key,
+            notice,
+            alert,
+        })
+    }
+
+    /// Reads the order for an operator, who may be on the staff of its show too.
+    async fn read_for_operator(
+        visit: &Visit,
+        at: &OrderPath,
+    ) -> Result<(Option<Show>, Order, Option<OperatorDetails>), PageError> {
+        let whole: Order = visit.api.get(format!("/api/operator/orders/{}", encoded(&at.order))).json().await?;
+        let show = at.show.clone().or_else(|| Some(whole.tickets.first()?.seat.show_id?.to_string()));
+        let of_staff = match show {
+            Some(show) => match read_for_staff(visit, &(show, at.order.clone())).await {
+                Err(error) if error.status.is_client_error() && !error.is_transient() => None,
+                read => Some(read?),
+            },
+            None => None,
+        };
+        let (show, order) = match of_staff {
+            Some((show, part)) if part.tickets.len() == whole.tickets.len() => (Some(show), part),
+            Some((show, part)) if at.show.is_some() => return Ok((Some(show), part, None)),
+            _ => (None, whole),
+        };
+        let details = OperatorDetails::read(visit, &order).await?;
+        Ok((show, order, Some(details)))
+    }
+
+    fn is_admin(&self) -> bool {
+        self.operator.as_ref().is_some_and(|operator| operator.is_admin)
+    }
+
+    fn operator_sees_address(&self) -> bool {
+        self.operator.as_ref().is_some_and(|operator| operator.addresses.contains_key(&self.order.user_id))
+    }
+
+    /// Returns the address of the staff's forms. Empty for other visitors.
+    fn staff_path(&self) -> String {
+        self.show.as_ref().map(|show| format!("/sell{}/orders/{}", show.path(), self.order.id)).unwrap_or_default()
+    }
+
+    fn operator_path(&self) -> String {
+        format!("/operator/orders/{}", self.order.id)
+    }
+
+    fn refunds_as_staff(&self) -> bool {
+        self.order.may_refund && !(self.as_operator && self.is_admin())
+    }
+
+    /// Returns the address of the forms that both roles have. `None` if the visitor may not refund.
+    fn refund_path(&self) -> Option<String> {
+        if self.refunds_as_staff() { Some(self.staff_path()) } else { self.is_admin().then(|| self.operator_path()) }
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.order.is_for_cancelled_shows() || self.show.as_ref().is_some_and(Show::is_cancelled)
     }
 
     fn has_valid_tickets(&self) -> bool {
-        self.order.is_complete() && !self.order.unrefunded_tickets().is_empty() && !self.show.is_cancelled()
+        self.order.is_complete() && !self.order.unrefunded_tickets().is_empty() && !self.is_cancelled()
     }
 
-    /// Returns the number of seats that a refund would take off sale.
+    /// Returns the number of seats that a refund takes off sale, and that its form offers to sell again.
     fn seats(&self) -> usize {
-        self.order.unrefunded_tickets().iter().filter(|line| line.seat.seat.is_some()).count()
+        let is_unused_seat = |line: &&Line| line.seat.seat.is_some() && line.admitted_at.is_none();
+        self.order.unrefunded_tickets().into_iter().filter(is_unused_seat).count()
     }
 
     /// Only the one ticket of an order is ticked in advance.
@@ -65,8 +239,66 @@ impl OrderPage {
         self.order.tickets.len() == 1 || self.form_state.has("ticket", &line.id.to_string())
     }
 
+    /// Returns whether a form's box for its seats is ticked.
+    fn relists(&self, part: &str) -> bool {
+        !self.form_state.is("part", part) || self.form_state.is("relist", "yes")
+    }
+
+    /// Returns the reason that was typed into a form which has come back.
+    fn reason(&self, part: &str) -> &str {
+        if self.form_state.is("part", part) { self.form_state.value("reason") } else { "" }
+    }
+
     fn refundable_minor(&self, line: &Line) -> u64 {
         line.refundable.unwrap_or(line.price).minor(self.order.currency).unwrap_or_default()
+    }
+
+    /// Returns the tickets of the undecided refund request. An old request names none, and is for all.
+    fn requested(&self) -> Vec<&Line> {
+        let ids = self.order.open_request().map(|request| request.open_ticket_ids.as_slice()).unwrap_or_default();
+        self.order.tickets.iter().filter(|line| ids.is_empty() || ids.contains(&line.id)).collect()
+    }
+
+    fn requested_amount(&self) -> String {
+        self.order.refundable(&self.requested())
+    }
+
+    fn shown_tickets(&self, lines: &[&Line]) -> String {
+        shown::tickets(lines.iter().map(|line| (line.id, self.refundable_minor(line))), self.order.currency)
+    }
+
+    fn shown_request(&self) -> String {
+        self.shown_tickets(&self.requested())
+    }
+
+    fn shown_left(&self) -> String {
+        self.shown_tickets(&self.order.unrefunded_tickets())
+    }
+
+    /// Returns the order as `/unpaid` ends it: on all its dates.
+    fn whole(&self) -> &Order {
+        self.all_dates.as_ref().unwrap_or(&self.order)
+    }
+
+    fn shown_whole(&self) -> String {
+        self.shown_tickets(&self.whole().unrefunded_tickets())
+    }
+
+    fn shown_due(&self) -> String {
+        shown::amount(self.order.due_minor(), self.order.currency)
+    }
+
+    fn shown_refund(&self, refund: &RefundView) -> String {
+        shown::amount(refund.amount_minor, self.order.currency)
+    }
+
+    /// Returns the valid tickets that have a warning.
+    fn warned(&self) -> Vec<&Line> {
+        self.order.unrefunded_tickets().into_iter().filter(|line| warning(line).is_some()).collect()
+    }
+
+    fn warning_of(&self, line: &Line) -> Option<&'static str> {
+        warning(line)
     }
 
     /// Returns whether transferred money has to go back. That is no refund, so it cannot be withdrawn.
@@ -74,46 +306,52 @@ impl OrderPage {
         self.order.bank_transfer.as_ref().is_some_and(|transfer| transfer.repayment_due.is_some())
     }
 
-    fn can_relist(&self, line: &Line) -> bool {
-        line.off_sale && self.order.may_refund && !self.show.is_cancelled()
+    /// Returns whether the staff's form withdraws exactly this refund.
+    fn is_all_that_is_due(&self, refund: &RefundView) -> bool {
+        self.order.may_refund
+            && (refund.channel, refund.amount_minor) == (RefundChannel::BoxOffice, self.order.due_minor())
     }
 
-    fn notice_of(&self, done: &str) -> &'static str {
-        match done {
-            "refund" if self.order.tickets.iter().any(|line| line.off_sale) => {
-                "The tickets are no longer valid. Seats that are marked “Off sale” stay so until you put them on sale."
-            }
-            "refund" if self.order.method.is_some() => "The tickets are no longer valid, and can be sold again.",
-            "refund" => "The tickets are no longer valid. They can be sold again when the refund has arrived.",
-            "amount" if self.order.method.is_some() => "The repayment is recorded.",
-            "amount" => "The refund is on its way.",
-            "exchange" if self.order.email.is_some() => {
-                "The tickets are exchanged. The new ones are on their way to the buyer."
-            }
-            "exchange" => "The tickets are exchanged. Print the new ones, because the old codes no longer work.",
-            "name" => "The name is saved.",
-            "relist" => "The seat goes on sale again.",
-            "repaid" => "The repayment is recorded.",
-            "requested" => "The payment request is on its way to the customer.",
-            "rescheduled" => "The new date is saved, and on its way to the buyer.",
-            "confirmed" => "The payment is confirmed, and the tickets are on their way to the buyer.",
-            "confirmed-before" => "This order was confirmed already. If its money has come twice, return it once.",
-            "released" => "The order has ended, and the buyer is told not to pay.",
-            "received" => "The amount is recorded.",
-            "unpaid" if self.order.is_voided() => "The confirmation is void.",
-            "unpaid" => "The invoice is cancelled.",
-            "withdrawn" => "The refund is withdrawn.",
-            "email" | "resend" => "The tickets are on their way to the buyer’s address.",
-            _ => "",
+    fn can_relist(&self, line: &Line) -> bool {
+        line.off_sale && self.order.may_refund && !self.is_cancelled()
+    }
+
+    fn refund_state(&self, refund: &RefundView) -> &'static str {
+        match refund.waits_for {
+            _ if refund.unpaid && self.order.is_voided() => "Confirmation voided",
+            Some(RefundHold::Cover) => refund.state_at_desk(),
+            _ if self.operator.is_some() => refund.state_at_desk(),
+            _ => refund.state(),
         }
+    }
+
+    /// Returns why the seller of a line is not asked to send it.
+    fn delivery_hold(&self, line: &Line) -> Option<&'static str> {
+        line.delivery_waits_for.map(|hold| match hold {
+            DeliveryHoldName::Capture => "Not sent. The seller waits for the capture.",
+            DeliveryHoldName::Dispute => "Not sent. The seller waits for the end of the dispute.",
+        })
+    }
+
+    /// Returns the label of the operator's button that refunds all, or `None` if there is nothing to refund. If the
+    /// payment cannot be read, the order decides.
+    fn whole_refund(&self) -> Option<String> {
+        let order = &self.order;
+        let words = match &self.operator.as_ref().filter(|operator| operator.is_admin)?.payment {
+            Some(payment) if order.refunds.is_empty() => payment.is_refundable().then(|| payment.refund_label()),
+            // Failed refunds of single tickets have their own button.
+            _ => (order.is_complete() && !order.is_all_refunding()).then_some("Refund"),
+        }?;
+        Some(format!("{words} {}", if order.is_complete() { order.refundable_total() } else { order.left() }))
     }
 }
 
-/// `GET /sell/shows/{id}/orders/{order}`
-pub async fn show(visit: Visit, Path(ids): Path<Ids>, uri: Uri) -> Result<Response, PageError> {
-    let order = OrderPage::read(&visit, &ids).await?;
+/// `GET /sell/shows/{id}/orders/{order}` and `GET /operator/orders/{order}`
+pub async fn show(visit: Visit, Path(at): Path<OrderPath>, uri: Uri) -> Result<Response, PageError> {
+    let order = OrderPage::read(&visit, &at).await?;
     let done = uri.query().and_then(|query| query.strip_prefix("done=")).unwrap_or_default();
-    ok(&OrderPage { notice: order.notice_of(done), ..order })
+    let opens_refund = uri.query() == Some("open=refund");
+    ok(&OrderPage { notice: notice(&order.order, done), opens_refund, ..order })
 }
 
 /// `GET /sell/shows/{id}/orders/{order}/tickets.pdf`: the tickets in their order's language.
@@ -124,114 +362,4 @@ pub async fn pdf(visit: Visit, Path(ids): Path<Ids>) -> Result<Response, PageErr
     let order: Order = visit.api.get(format!("/api{}", path(&ids))).uncounted().json().await?;
     let language = order.language.as_ref().or(visit.brand.languages.first());
     Locale::of(language.map_or("en", String::as_str)).scope(pdf_of(&visit, tickets)).await
-}
-
-/// Leads to the order's page, which reports what was `done`, or shows it with the reason why it was not.
-pub(super) async fn settled(
-    visit: &Visit,
-    ids: &Ids,
-    form: &Form,
-    done: Result<&str, PageError>,
-) -> Result<Response, PageError> {
-    match done {
-        Ok(done) => Ok(go(&format!("/sell{}?done={done}", path(ids)))),
-        Err(error) if error.is_correctable() => {
-            let (form_state, alert) = (form.refused(&error), refusal_message(&error));
-            page(error.status, &OrderPage { form_state, alert, ..OrderPage::read(visit, ids).await? })
-        }
-        Err(error) => Err(error),
-    }
-}
-
-/// Refunds the ticked tickets, and then puts their seats on sale again if the form asks for it.
-async fn refund_ticked(visit: &Visit, ids: &Ids, form: &Form) -> Result<(), PageError> {
-    let ticked = form.fields().iter().filter(|(field, _)| field == "ticket");
-    let ticked: Vec<TicketId> = ticked.filter_map(|(_, id)| id.parse().ok()).collect();
-    if ticked.is_empty() {
-        return Err(PageError::bad("required", "Tick the tickets that you refund"));
-    }
-    let (api, key) = (format!("/api{}", path(ids)), form.key_for(&["ticket"]));
-    let order: Order =
-        visit.api.post(format!("{api}/refund"), json!({ "ticketIds": ticked })).once(&key).json().await?;
-    relist_if_ticked(visit, ids, form, order.tickets.iter().filter(|line| ticked.contains(&line.id)).collect()).await;
-    Ok(())
-}
-
-/// Puts the seats among these void tickets on sale again, if the form says so.
-async fn relist_if_ticked(visit: &Visit, ids: &Ids, form: &Form, lines: Vec<&Line>) {
-    let seats: Vec<TicketId> = lines.into_iter().filter(|line| line.off_sale).map(|line| line.id).collect();
-    if !seats.is_empty() && !form.get("relist").is_empty() {
-        // If this fails, the tickets stay void, and the page offers the seats again.
-        let relist = format!("/api{}/relist", path(ids));
-        let _ = visit.api.post(relist, json!({ "ticketIds": seats })).uncounted().send().await;
-    }
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/refund`
-pub async fn refund_tickets(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let done = refund_ticked(&visit, &ids, &form).await;
-    settled(&visit, &ids, &form, done.map(|()| "refund")).await
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/refund-amount`
-pub async fn refund_amount(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let currency = form.get("currency").parse().unwrap_or(Currency::USD);
-    let (api, key) = (format!("/api{}/refund", path(&ids)), form.key_for(&["amount"]));
-    let done = match price::read(form.get("amount"), Expected::chosen(currency)) {
-        Ok(amount) => visit.api.post(api, json!({ "amount": amount.plain() })).once(&key).send().await,
-        Err(unread) => Err(PageError::field("amount", unread.code, &unread.message)),
-    };
-    settled(&visit, &ids, &form, done.map(|_| "amount")).await
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/relist`
-pub async fn relist(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let body = json!({ "ticketIds": [form.get("ticket")] });
-    let done = visit.api.post(format!("/api{}/relist", path(&ids)), body).send().await;
-    settled(&visit, &ids, &form, done.map(|_| "relist")).await
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/repaid`: leads back to the list of repayments, if the form is on it.
-pub async fn record_repaid(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let done = visit.api.post(format!("/api{}/repaid", path(&ids)), json!({})).send().await;
-    if done.is_ok() && form.get("from") == "list" {
-        return Ok(go(&format!("/sell/shows/{}/orders?repayment=due&done=repaid", encoded(&ids.0))));
-    }
-    settled(&visit, &ids, &form, done.map(|_| "repaid")).await
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/unpaid`
-pub async fn record_unpaid(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let done: Result<Order, _> = visit.api.post(format!("/api{}/unpaid", path(&ids)), json!({})).json().await;
-    if let Ok(order) = &done {
-        relist_if_ticked(&visit, &ids, &form, order.tickets.iter().collect()).await;
-    }
-    settled(&visit, &ids, &form, done.map(|_| "unpaid")).await
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/withdraw-refunds`
-pub async fn withdraw_refunds(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let body = json!({ "reason": form.get("reason") });
-    let done = visit.api.post(format!("/api{}/withdraw-refunds", path(&ids)), body).send().await;
-    settled(&visit, &ids, &form, done.map(|_| "withdrawn")).await
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/email`
-pub async fn correct_email(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let (body, key) = (json!({ "email": form.get("email") }), form.key_for(&["email"]));
-    let done = visit.api.put(format!("/api{}/email", path(&ids)), body).once(&key).send().await;
-    settled(&visit, &ids, &form, done.map(|_| "email")).await
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/name`
-pub async fn correct_name(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let name = format!("/api/orders/{}/name", encoded(&ids.1));
-    let done = visit.api.put(name, json!({ "name": form.get("name") })).send().await;
-    settled(&visit, &ids, &form, done.map(|_| "name")).await
-}
-
-/// `POST /sell/shows/{id}/orders/{order}/resend`
-pub async fn resend(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let done = visit.api.post(format!("/api{}/resend", path(&ids)), json!({})).once(form.get("key")).send().await;
-    settled(&visit, &ids, &form, done.map(|_| "resend")).await
 }

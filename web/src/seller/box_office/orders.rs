@@ -47,8 +47,28 @@ impl OrdersPage {
         self.chrome.is_here(back_office::BOX_OFFICE)
     }
 
-    /// Adds the matches on the other shows, the coming ones first.
+    /// Adds the matching bank transfers, because a show's orders lack those that are not confirmed.
+    async fn add_bank_transfers(&mut self, visit: &Visit) -> Result<(), PageError> {
+        let asked = query(&[("q", &self.search), ("limit", ROWS)]);
+        let response = visit.api.get(format!("/api/organisers/me/bank-transfers{asked}")).uncounted().send().await?;
+        self.is_cut |= response.next_cursor().is_some();
+        self.add(response.json::<Vec<Order>>()?);
+        Ok(())
+    }
+
+    /// Adds the orders that the page does not have. An order is listed once for each of its dates.
+    fn add(&mut self, orders: Vec<Order>) {
+        let key = |order: &Order| (order.id, order.tickets.first().map(|line| line.seat.show_id));
+        for order in orders {
+            if self.orders.iter().all(|other| key(other) != key(&order)) {
+                self.orders.push(order);
+            }
+        }
+    }
+
+    /// Adds the matches among the bank transfers and on the other shows, the coming ones first.
     async fn search_all(&mut self, visit: &Visit) -> Result<(), PageError> {
+        self.add_bank_transfers(visit).await?;
         let (mut shows, is_whole) = published(visit, true).await?;
         shows.retain(|other| self.show.as_ref().is_none_or(|show| show.id != other.id));
         let asked = query(&[("q", &self.search), ("limit", ROWS)]);
@@ -56,7 +76,7 @@ impl OrdersPage {
             let requests =
                 shows.iter().map(|show| visit.api.get(format!("/api{}/orders{asked}", show.path())).uncounted().send());
             for response in try_join_all(requests).await? {
-                self.orders.extend(response.json::<Vec<Order>>()?);
+                self.add(response.json()?);
                 self.is_cut |= !is_whole || response.next_cursor().is_some() || self.orders.len() >= FOUND_MAX;
                 if self.orders.len() >= FOUND_MAX {
                     return Ok(());
@@ -64,6 +84,10 @@ impl OrdersPage {
             }
         }
         Ok(())
+    }
+
+    fn shown_due(&self, order: &Order) -> String {
+        crate::ui::shown::amount(order.due_minor(), order.currency)
     }
 
     /// Returns what the orders on this page are owed.

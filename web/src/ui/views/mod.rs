@@ -6,6 +6,7 @@ mod days;
 mod issued;
 mod labels;
 mod named_price;
+pub mod open_payment;
 mod order;
 pub mod receipt;
 mod refunds;

@@ -3,7 +3,7 @@
 use holdfast_api::model::orders::{LineView, OrderView, SeenTicket};
 use holdfast_api::model::payments::PaymentView;
 use holdfast_api::model::refunds::RefundRequestView;
-use holdfast_events::wire::refunds::IssueMethod;
+use holdfast_events::wire::refunds::{IssueMethod, RefundState};
 use holdfast_events::wire::types::{CancelReason, OrderStatus, RefundStatus};
 use holdfast_language::t;
 
@@ -138,6 +138,8 @@ pub trait OrderExt {
     fn state_at_desk(&self) -> &'static str;
     /// Returns the style class for the colour of the state.
     fn tone(&self) -> &'static str;
+    /// Returns the style class for the colour of [`OrderExt::state_at_desk`].
+    fn tone_at_desk(&self) -> &'static str;
 }
 
 impl OrderExt for Order {
@@ -321,12 +323,17 @@ impl OrderExt for Order {
         match self.reason {
             _ if self.is_voided() => "Confirmation voided",
             _ if self.is_overdue() => "Overdue",
+            _ if self.refunds.iter().any(|refund| refund.status == RefundState::Failed) => "Refund failed",
             Some(CancelReason::Operator) if self.bank_transfer.is_some() => "Released",
             Some(CancelReason::Buyer) if self.hold && self.bank_transfer.is_none() => "Released",
             Some(CancelReason::Buyer) => "Cancelled by the buyer",
             Some(CancelReason::Banned) => "Cancelled by a ban",
             _ => self.state(),
         }
+    }
+
+    fn tone_at_desk(&self) -> &'static str {
+        if self.refunds.iter().any(|refund| refund.status == RefundState::Failed) { "bad" } else { self.tone() }
     }
 
     fn tone(&self) -> &'static str {

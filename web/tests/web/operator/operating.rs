@@ -151,9 +151,9 @@ async fn only_a_locked_order_has_a_hold_and_events_are_shows() {
     show.publish().await;
     let order = show.order(&buyer, json!({"quantity": 1})).await.is(201).id();
     let desk = format!("/operator/orders/{order}");
-    operator.get(&desk).await.is(200).has("Holds until");
+    operator.get(&desk).await.is(200).has("Held until");
     buyer.clone().pay(&order, "tok_visa").await.is(201);
-    operator.get(&desk).await.is(200).has_not("Holds until");
+    operator.get(&desk).await.is(200).has_not("Held until");
     operator.get("/operator/system").await.is(200).has("Changes announced").has_not("<dt>Events");
 }
 

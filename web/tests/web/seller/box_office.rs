@@ -163,7 +163,7 @@ async fn the_organiser_refunds_a_buyer_who_has_telephoned_and_the_seat_is_on_sal
     let (refund, amount) = (format!("{here}/refund"), format!("{here}/refund-amount"));
     theatre.organiser.submit(&here, &amount, &[("amount", "41")]).await.has("role=\"alert\"");
     theatre.follow(theatre.organiser.submit(&here, &amount, &[("amount", "5,50")]).await).await.has("$5.50");
-    let page = theatre.organiser.get(&here).await.has("checked> <span>Put the seat on sale again");
+    let page = theatre.organiser.get(&here).await.has("checked> <span>Put unused seats on sale again");
     let refunded = theatre.organiser.answer(page, &refund, &[("ticket", &theatre.seats[0]), ("relist", "yes")]).await;
     theatre.follow(refunded).await.has("The tickets are no longer valid").has_not("Off sale");
     buyer.until(&format!("/api/orders/{order}"), |order| order.body["refunded"] == 40).await;

@@ -9,6 +9,7 @@ mod deliveries;
 mod import;
 mod maps;
 mod moving_in;
+mod order_page;
 mod organising;
 mod payouts;
 mod productions;

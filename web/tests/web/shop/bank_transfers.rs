@@ -226,6 +226,9 @@ async fn staff_find_a_statement_line_and_confirm_only_its_total() {
     let reference = view["bankTransfer"]["reference"].as_str().unwrap();
     let find = async |line: &str| club.owner.get(&format!("/sell/bank-transfers?q={line}")).await.is(200);
     find("").await.has(&order);
+    for list in ["/sell/orders", &format!("/sell{}/orders", club.page()), "/operator/orders"] {
+        club.owner.get(&format!("{list}?q=lovelace+ltd")).await.is(200).has(&order);
+    }
     find(&format!("SEPA+SVWZ{}EREF", reference.to_lowercase())).await.has(&order).has("Lovelace Ltd");
     find(&format!("{}{reference}", "Miete+".repeat(80))).await.has(&order);
     find(&"Miete+".repeat(80)).await.has_not(&order);

@@ -80,12 +80,12 @@ async fn operators_see_admissions_before_they_refund() {
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     let (operator, desk) = (Browser::operator().await, format!("/operator/orders/{order}"));
-    operator.get(&desk).await.is(200).has("Its holder was not let in yet");
+    operator.get(&desk).await.is(200).has("Not let in yet");
     let at_gate = json!({ "orderId": order, "gate": "Gate B" });
     let admitted = seller.post(&format!("/api/tickets/{ticket}/admit"), at_gate).await.is(201).body;
     let time = admitted["admittedAt"].as_str().expect("a time");
-    let shown = operator.get(&desk).await.is(200).has("Its holder was let in on").has("at Gate B");
-    shown.has(&format!("datetime=\"{time}\"")).has_not("was not let in yet");
+    let shown = operator.get(&desk).await.is(200).has("Let in on").has("at Gate B");
+    shown.has(&format!("datetime=\"{time}\"")).has_not("Not let in yet");
 }
 
 #[tokio::test(start_paused = true)]
@@ -108,7 +108,7 @@ async fn an_operator_refunds_or_keeps_a_charge_that_a_restore_has_lost() {
 async fn an_operator_refunds_a_ticket_and_an_amount_on_the_orders_page() {
     let mut sale = holdfast_testkit::refunds::TwoSellers::paid().await;
     let (operator, desk) = (Browser::operator().await, format!("/operator/orders/{}", sale.order));
-    let (tickets, amount) = (format!("{desk}/refund-tickets"), format!("{desk}/refund-amount"));
+    let (tickets, amount) = (format!("{desk}/refund"), format!("{desk}/refund-amount"));
     operator.submit(&desk, &tickets, &[]).await.is(400).has("Tick at least one ticket");
     operator.submit(&desk, &tickets, &[("ticket", sale.tickets[0].as_str())]).await.is(303);
     operator

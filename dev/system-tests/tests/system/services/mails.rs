@@ -78,3 +78,25 @@ async fn a_slow_server_gets_each_email_once() {
     let taken: Vec<String> = smtp.lines().await.into_iter().filter(|line| line.contains("took reset.")).collect();
     assert_eq!(taken.len(), 1, "{taken:?}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn staff_see_a_rejected_address_until_they_correct_it() {
+    let log = TestDir::new();
+    let dir = log.path().join("mails").display().to_string();
+    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &dir]).await;
+    let shop = shop(&smtp, "tickets@shop.example").await;
+    let (seller, show) = (&shop.people.seller, shop.show().await);
+    let sale = json!({ "quantity": 1, "method": "cash", "email": "nobody@test.example" });
+    let issued = shop.post(seller, &format!("/api/shows/{show}/issue"), sale).await;
+    assert_eq!(issued.status, 201, "{issued:?}");
+    let order = format!("/shows/{show}/orders/{}", issued.body["id"].as_str().expect("an id"));
+    let warns = async || shop.page_of(seller, &format!("/sell{order}")).await.contains("The mail server has rejected");
+    until("the order's page warns", async || warns().await).await;
+
+    let correction = http(TIMEOUT).put(format!("{}/api{order}/email", shop.deployment.cluster.urls()[0]));
+    let correction = correction.header("cookie", seller.cookie()).header("content-type", "application/json");
+    let corrected = correction.body(json!({ "email": "ada@test.example" }).to_string()).send().await;
+    assert_eq!(corrected.expect("a response").status(), 200);
+    wait_for(&mut smtp, "to ada@test.example").await;
+    assert!(!warns().await);
+}
