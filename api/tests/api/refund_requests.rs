@@ -50,6 +50,25 @@ async fn a_refusal_has_a_reason_that_the_buyer_reads() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_grant_compares_what_its_caller_expects() {
+    let (mut buyer, order) = paid().await;
+    let asked = buyer.post(&format!("/api/orders/{order}/refund-request"), json!({})).await.is(201).body;
+    let (total, ticket) = (&asked["total"], &asked["tickets"][0]["id"]);
+    let (mut operator, grant) = (Client::operator().await, format!("/api/refund-requests/{order}/grant"));
+    for expected in [json!(5), json!({"amount": "much"}), json!({"ticketIds": [1]}), json!({"total": 5})] {
+        operator.post(&grant, json!({"expected": expected})).await.is(400);
+    }
+    for expected in [json!({"amount": 0.01}), json!({"ticketIds": []}), json!({"amount": total, "ticketCount": 2})] {
+        let changed = operator.post(&grant, json!({"expected": expected})).await.is(409);
+        assert_eq!(changed.code(), "not_as_expected");
+        assert_eq!((&changed.body["amount"], &changed.body["ticketCount"]), (total, &json!(1)));
+    }
+    let mut operator = operator.with("prefer", "return=representation");
+    let granted = operator.post(&grant, json!({"expected": {"amount": total, "ticketIds": [ticket]}})).await.is(200);
+    assert_eq!(&granted.body["refund"]["amount"], total);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_refund_grants_the_request() {
     let (buyer, order) = paid().await;
     let path = format!("/api/orders/{order}");

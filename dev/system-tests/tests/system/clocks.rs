@@ -2,6 +2,7 @@
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::{PermissionsExt, symlink};
+use std::path::{Path, PathBuf};
 
 use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::cluster::{Cluster, Plan};
@@ -16,6 +17,21 @@ use crate::support::{TestDir, plan, program};
 const AN_HOUR_AHEAD: &str = "#!/bin/sh -e
 LD_PRELOAD=$(faketime -m -f +0 printenv LD_PRELOAD)
 export LD_PRELOAD FAKETIME=+1h FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0";
+
+/// Installs the program in `dir`. Returns its path, and a function that sets its processes' clock ahead, such as by `+2h`.
+pub fn with_own_clock(dir: &Path) -> (PathBuf, impl Fn(&str) + use<>) {
+    let (installed, offset) = (dir.join("holdfast"), dir.join("offset"));
+    let by_file =
+        format!("unset FAKETIME\nexport FAKETIME_TIMESTAMP_FILE='{}' FAKETIME_CACHE_DURATION=1", offset.display());
+    fs::write(&installed, format!("{AN_HOUR_AHEAD}\n{by_file}\nexec '{}' \"$@\"\n", program().display())).unwrap();
+    fs::set_permissions(&installed, Permissions::from_mode(0o755)).unwrap();
+    let set_clock = move |ahead: &str| {
+        fs::write(offset.with_extension("new"), ahead).unwrap();
+        fs::rename(offset.with_extension("new"), &offset).unwrap();
+    };
+    set_clock("+0");
+    (installed, set_clock)
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lock_keeps_its_deadline_and_price_under_a_leader_whose_clock_is_ahead() {
@@ -53,17 +69,7 @@ async fn a_lock_keeps_its_deadline_and_price_under_a_leader_whose_clock_is_ahead
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lone_node_sells_by_its_own_count_until_an_operator_accepts_its_clock() {
     let dir = TestDir::new();
-    let installed = dir.path().join("holdfast");
-    let offset = dir.path().join("offset");
-    let set_clock = |ahead: &str| {
-        fs::write(offset.with_extension("new"), ahead).unwrap();
-        fs::rename(offset.with_extension("new"), &offset).unwrap();
-    };
-    set_clock("+0");
-    let by_file =
-        format!("unset FAKETIME\nexport FAKETIME_TIMESTAMP_FILE='{}' FAKETIME_CACHE_DURATION=1", offset.display());
-    fs::write(&installed, format!("{AN_HOUR_AHEAD}\n{by_file}\nexec '{}' \"$@\"\n", program().display())).unwrap();
-    fs::set_permissions(&installed, Permissions::from_mode(0o755)).unwrap();
+    let (installed, set_clock) = with_own_clock(dir.path());
     let mut cluster = Cluster::start(Plan { program: installed, ..plan(dir.path(), 1) }).await.unwrap();
     let people = People::sign_up(&cluster).await;
     let locked = people.lock_one().await;

@@ -19,7 +19,10 @@ async fn paid_sale(seller: &mut Client, operator: &Browser) -> (Browser, String)
     let order = client.order(&ticket).await;
     client.pay(&order, "tok_visa").await.is(201);
     tokio::time::sleep(Duration::from_secs(5)).await;
-    let payout = [("do", "record"), ("price", "90"), ("text", "Bank 17")];
+    let mut payout = vec![("do", "record"), ("price", "90"), ("text", "Bank 17"), ("shown", "USD 100")];
+    let outdated = operator.submit(PAGE, "/operator/payouts/pay", &payout).await.is(409);
+    outdated.has("now concerns $90.00").has("value=\"Bank 17\"");
+    payout.pop();
     operator.submit(PAGE, "/operator/payouts/pay", &payout).await.is(303);
     (buyer, order)
 }
@@ -29,7 +32,8 @@ async fn a_refund_beyond_the_balance_is_on_its_way_until_an_operator_approves_it
     World::shared().await;
     let (operator, (seller, mut client)) = (Browser::operator().await, Browser::with_client().await);
     let (buyer, order) = paid_sale(&mut client, &operator).await;
-    seller.submit("/sell/sales", "/sell/sales/refund", &[]).await.is(303);
+    let refunded = seller.submit("/sell/sales", "/sell/sales/refund", &[]).await.is(303);
+    seller.get(&refunded.location).await.has("your balance does not cover it");
     tokio::time::sleep(Duration::from_secs(60)).await;
     let order = format!("/orders/{order}");
     buyer.get(&order).await.has("Your refund is on its way").has("has not been paid yet");

@@ -107,6 +107,49 @@ async fn a_seat_that_was_locked_meanwhile_is_named_and_a_kept_one_is_issued() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_counter_sells_seats_and_standing_tickets_in_one_order() {
+    let theatre = Theatre::open().await;
+    let (issue, floor) = (theatre.page("/box-office/issue"), format!("count:{}:", theatre.floor));
+    let seat = format!("{}:{}", theatre.seats[0], theatre.stalls);
+    let map = theatre.get("/box-office?section=Stalls").await.has(&floor);
+    let issued = theatre.organiser.answer(map, &issue, &[("seat", &seat), (&floor, "2"), ("method", "cash")]).await;
+    let counter = theatre.follow(issued).await.has("Issued: 3 tickets · $70.00");
+
+    let stalls = format!("count:{}:", theatre.stalls);
+    let proposed =
+        theatre.organiser.answer(counter, &issue, &[(&stalls, "1"), (&floor, "1")]).await.has("id=\"proposed\"");
+    let issued = theatre.organiser.answer(proposed, &issue, &[(&stalls, "1"), (&floor, "1"), ("method", "cash")]).await;
+    theatre.follow(issued).await.has("Issued: 2 tickets · $55.00");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_that_has_changed_is_shown_again_before_it_is_decided() {
+    let mut theatre = Theatre::open().await;
+    let (mut buyer, order) = theatre.sell_online(0).await;
+    assert!(buyer.post(&format!("/api/orders/{order}/refund-request"), json!({})).await.status < 300);
+    let (granting, refusing) =
+        (theatre.organiser.get("/refund-requests").await, theatre.organiser.get("/refund-requests").await);
+    theatre.show.send("POST", &format!("/orders/{order}/refund"), json!({"amount": 10})).await.is(202);
+    let [grant, refuse] = ["grant", "refuse"].map(|action| format!("/refund-requests/{order}/{action}"));
+    theatre.organiser.answer(refusing, &refuse, &[("reason", "Too late")]).await.is(409).has(">Too late</textarea>");
+    let again = theatre.organiser.answer(granting, &grant, &[]).await.is(409).has("now concerns 1 ticket and $30.00");
+    let granted = theatre.organiser.answer(again.has("Refund $30.00"), &grant, &[]).await;
+    theatre.follow(granted).await.has("The refund is on its way");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cancellation_names_the_sold_tickets_unless_staff_accept_further_sales() {
+    let mut theatre = Theatre::open().await;
+    let (cancel, sale) = (theatre.page("/cancel"), json!({"quantity": 1, "method": "cash"}));
+    let page = theatre.get("/cancel").await.has_not("regardless");
+    theatre.issue(sale.clone()).await;
+    let again = theatre.organiser.answer(page, &cancel, &[("final", "yes"), ("message", "Storm")]).await.is(409);
+    let again = again.has("now concerns 1 ticket.").has("Storm").has("name=\"regardless\"");
+    theatre.issue(sale).await;
+    theatre.organiser.answer(again, &cancel, &[("final", "yes"), ("regardless", "yes")]).await.is(303);
+}
+
+#[tokio::test(start_paused = true)]
 async fn only_paid_tickets_at_the_current_price_use_its_limit() {
     let mut theatre = Theatre::open().await;
     let early = json!({"prices": [{"name": "Advance", "price": 10, "limit": 1}]});

@@ -3,10 +3,12 @@
 use std::time::Duration;
 
 use holdfast_api::Settings;
+use holdfast_events::bank_reference;
 use holdfast_events::wire::time::{parse_rfc3339, rfc3339};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Policy, Roles};
 use holdfast_ledger::event::EventBody;
+use holdfast_ledger::id::{Id, OrderId};
 use holdfast_ledger::query;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::gates::{Gate, tonight};
@@ -231,7 +233,12 @@ async fn staff_find_a_statement_line_and_confirm_only_its_total() {
     }
     find(&format!("SEPA+SVWZ{}EREF", reference.to_lowercase())).await.has(&order).has("Lovelace Ltd");
     find(&format!("{}{reference}", "Miete+".repeat(80))).await.has(&order);
-    find(&"Miete+".repeat(80)).await.has_not(&order);
+    let search = |line: String| format!("/sell/bank-transfers?q={line}");
+    club.owner.get(&search("Miete+".repeat(80))).await.is(400).has("at most 300 characters");
+    let others =
+        |count| (0..count).map(|at| bank_reference::reference(OrderId(Id::mint(0, 1, at)))).collect::<Vec<_>>();
+    find(&format!("{}+{reference}", others(30).join("+"))).await.has(&order).has(&others(30)[29]);
+    club.owner.get(&search(others(101).join("+"))).await.is(400).has("at most 100 at a time");
     let number = holdfast_events::order_number::order_number(view["id"].as_str().unwrap());
     find(&format!("Bestellung+{number},+40+Euro")).await.has(&order);
     find(&format!("{reference}7").replacen("RF", "RF9", 1)).await.has("may have mistyped it");
@@ -294,6 +301,26 @@ async fn late_money_buys_free_tickets_or_is_listed_until_it_is_repaid() {
     club.press(&order, "repaid", &[]).await.is(303);
     club.owner.get(&due).await.has("Nobody is owed anything");
     buyer.get(&order).await.has("returned €41.00").has_not("has received");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_page_from_before_a_repayment_neither_confirms_nor_records_its_money() {
+    let mut club = Club::open(true, 100).await;
+    let (_, order) = club.waiting().await;
+    club.let_expire(&[&order]).await;
+    let (confirming, recording) = (club.at_desk(&order).await, club.at_desk(&order).await);
+    let action = |name: &str| format!("/sell{}{order}/{name}", club.page());
+    let large =
+        club.press(&order, "received", &[("amount", "4000")]).await.is(400).has("far more than the order’s €40.00");
+    let confirmed = [("amount", "4000"), ("largeAmount", "yes")];
+    club.owner.answer(large.has("name=\"largeAmount\""), &action("received"), &confirmed).await.is(303);
+    club.press(&order, "received", &[("amount", "40")]).await.is(303);
+    club.press(&order, "repaid", &[]).await.is(303);
+
+    club.owner.answer(recording, &action("received"), &[("amount", "40")]).await.is(409).has("now concerns €40.00");
+    let rejected = club.owner.answer(confirming, &action("confirm"), &[("arrived", "40")]).await.is(400);
+    let again = [("arrived", "40"), ("paidAgain", "yes")];
+    club.owner.answer(rejected.has("€40.00 went back to the buyer"), &action("confirm"), &again).await.is(303);
 }
 
 #[tokio::test(start_paused = true)]

@@ -3,6 +3,7 @@
 
 mod admissions;
 mod amounts;
+mod bank_transfers;
 mod charges;
 mod confirmations;
 mod counters;
