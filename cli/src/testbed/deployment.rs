@@ -62,7 +62,10 @@ impl Deployment {
             Deployment { payments: Vec::new(), notifications: Vec::new(), cluster, broker, program, dir };
         let nats = deployment.broker.url();
         for (service, (copies, flags)) in [("payments", plan.payments), ("notifications", plan.notifications)] {
-            deployment.add_service(service, copies, &nats, &flags).await?;
+            // A test may start its nodes later.
+            if !deployment.cluster.members.is_empty() {
+                deployment.add_service(service, copies, &nats, &flags).await?;
+            }
         }
         Ok(deployment)
     }

@@ -32,6 +32,7 @@ mod namespaces;
 mod network;
 mod node;
 mod observe;
+mod old_data;
 mod operating;
 mod ownership;
 mod packages;

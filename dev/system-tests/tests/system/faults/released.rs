@@ -97,7 +97,7 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
     drill.request_payout().await;
     until("the transfer is in flight", async || drill.stripe.control("held", &[]).await["held"] == true).await;
     offer_methods(&drill.people).await;
-    // Release 0.5.0 gives this challenge no URL, so its buyer cannot finish it.
+    // The buyer leaves this challenge open until after the raise.
     let stuck = drill.pay_by_form(&[("type", "card"), ("card", "pm_card_threeDSecure2Required")]).await;
     let payment = stuck.payment_until("begun", |payment| payment["intentId"].is_string()).await;
     let is_challenged = |intent: &Value| intent["id"] == payment["intentId"] && intent["status"] == "requires_action";

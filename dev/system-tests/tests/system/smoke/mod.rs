@@ -6,5 +6,5 @@ mod browser;
 mod cluster;
 mod new_fixture;
 mod purchase;
-mod releases;
+pub mod releases;
 mod restore;

@@ -1,5 +1,5 @@
-//! Checks that a data directory of each release still opens: the archives in `tests/fixtures`, each with the hash of
-//! its state. `new_fixture` writes them.
+//! Checks that a data directory of each release still opens, and reaches a served version by itself: the archives in
+//! `tests/fixtures`, each with the hash of its state. `new_fixture` writes them.
 
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
@@ -10,8 +10,7 @@ use holdfast_cli::testbed::cluster::{Cluster, Plan};
 use holdfast_cli::testbed::money;
 use holdfast_cli::testbed::sale::{Buyer, Offer, Seller, Tally};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::version::Versions;
-use holdfast_measure::wait::read_until;
+use holdfast_ledger::version::{SERVED_MIN, Versions};
 use serde_json::{Value, json};
 
 use crate::backups::{output_of, sell, str_of};
@@ -20,17 +19,17 @@ use crate::support::{Load, TIMEOUT, TestDir, WAIT, assert_verified, holdfast, ht
 
 const PRICE_MINOR: u64 = 12_50;
 
-pub(super) fn fixture(name: &str) -> PathBuf {
+pub fn fixture(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name)
 }
 
-pub(super) fn tar(args: &[&str]) {
+pub fn tar(args: &[&str]) {
     let output = Command::new("tar").args(args).output().expect("tar is there");
     assert!(output.status.success(), "{args:?}: {}", text(&output.stderr));
 }
 
 /// Returns the hash of a stopped node's state, as `holdfast verify` prints it.
-pub(super) fn state_hash(data: &Path) -> String {
+pub fn state_hash(data: &Path) -> String {
     let output = text(&holdfast(&["verify", "--data", data.to_str().expect("a path of text")]).stdout);
     let line = output.lines().find(|line| line.contains("state: hash ")).unwrap_or_else(|| panic!("no hash: {output}"));
     let word = |word: &&str| word.len() == 32 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
@@ -42,7 +41,7 @@ fn offer(ticket: String) -> Offer {
 }
 
 /// Unpacks the data directory of a version, checks its hash, and returns it.
-fn unpack(version: u8, dir: &Path) -> PathBuf {
+pub fn unpack(version: u8, dir: &Path) -> PathBuf {
     tar(&[
         "-xzf",
         &fixture(&format!("version-{version}.tar.gz")).display().to_string(),
@@ -55,13 +54,22 @@ fn unpack(version: u8, dir: &Path) -> PathBuf {
     data
 }
 
-/// Raises the cluster's version, and returns the names of its shows once there are `count`.
-async fn shows_after_raise(cluster: &Cluster, count: usize) -> Vec<String> {
-    done(cluster, 0, &["raise"]);
+async fn show_names(cluster: &Cluster) -> Vec<String> {
     let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
-    let list = async || client.list("/api/shows", None, 100).await;
-    let shows = read_until("all shows exist", list, |shows| shows.as_ref().is_ok_and(|it| it.len() == count)).await;
-    shows.iter().flatten().map(|show| show["name"].as_str().expect("a name").to_string()).collect()
+    let shows = client.list("/api/shows", None, 100).await.expect("shows");
+    shows.iter().map(|show| show["name"].as_str().expect("a name").to_string()).collect()
+}
+
+/// Returns the orders as the operator sees them, and checks that their sums are those from before any raise.
+pub async fn checked_orders(cluster: &Cluster, version: u8) -> Vec<Value> {
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
+    let operator = client.account("operator@example.com", "correct horse", 0).await.expect("the operator");
+    let orders = client.list("/api/operator/orders", Some(&operator), 100).await.expect("orders");
+    let sums = Vec::from_iter(orders.iter().map(|order| ["id", "total", "refunded"].map(|field| &order[field])));
+    let recorded: Value =
+        serde_json::from_slice(&std::fs::read(fixture("orders.json")).expect("a file")).expect("JSON");
+    assert_eq!(json!(sums), recorded[version.to_string()], "version {version}");
+    orders
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -69,7 +77,7 @@ async fn the_events_of_a_version_5_directory_become_shows() {
     let dir = TestDir::new();
     let data = unpack(5, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
-    assert_eq!(shows_after_raise(&cluster, 2).await, ["Król Lear", "Cubs at Dodgers"]);
+    assert_eq!(show_names(&cluster).await, ["Król Lear", "Cubs at Dodgers"]);
     let old_link = format!("{}/events/Kr%C3%B3l%20Lear/2036-03-14T18:30Z", cluster.urls()[0]);
     let page = http(WAIT).get(old_link).send().await.expect("a response");
     assert!(page.status() == 200 && page.url().path().starts_with("/shows/"), "{page:?}");
@@ -82,22 +90,12 @@ async fn the_orders_of_a_version_5_directory_keep_their_sums_as_refunds() {
     let dir = TestDir::new();
     let data = unpack(5, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
-    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
-    let operator = client.account("operator@example.com", "correct horse", 0).await.expect("the operator");
-    let orders = async || client.list("/api/operator/orders", Some(&operator), 100).await.expect("orders");
-    let sums = |orders: Vec<Value>| -> Vec<_> {
-        orders.iter().map(|order| ["id", "total", "refunded"].map(|field| order[field].clone())).collect()
-    };
-    let before = sums(orders().await);
-    assert!(before.iter().any(|[.., refunded]| !refunded.is_null()), "{before:?}");
-
-    done(&cluster, 0, &["raise"]);
     let is_recorded = |order: &Value| {
         let refunds = order["refunds"].as_array().into_iter().flatten().filter(|refund| refund["status"] == "done");
         refunds.filter_map(|refund| refund["amount"].as_f64()).sum::<f64>() == order["refunded"].as_f64().unwrap_or(0.0)
     };
-    until("every sum has its refunds", async || orders().await.iter().all(is_recorded)).await;
-    assert_eq!(sums(orders().await), before);
+    let orders = checked_orders(&cluster, 5).await;
+    assert!(orders.iter().all(is_recorded), "{orders:?}");
     cluster.stop_all();
     assert_verified(&data);
 }
@@ -116,12 +114,11 @@ async fn the_dates_of_a_version_6_directory_become_productions() {
         )
     };
     let (all, first) = ("/api/shows?seller=me", "/api/shows/000000000000004000000000");
-    let before = shows(all).await;
-    let productions = std::collections::BTreeSet::from_iter(before.iter().filter_map(|[_, id]| id.clone()));
-    assert_eq!((before.len(), productions.len()), (5, 4), "{before:?}");
+    let dates = shows(all).await;
+    let productions = std::collections::BTreeSet::from_iter(dates.iter().filter_map(|[_, id]| id.clone()));
+    assert_eq!((dates.len(), productions.len()), (5, 4), "{dates:?}");
+    assert!(productions.contains("61f180485755af7530850282"), "it keeps the id that 0.7.0 has shown at version 6");
 
-    done(&cluster, 0, &["raise"]);
-    assert_eq!(shows(all).await, before);
     let rename = async || {
         let request = ApiRequest::patch(format!("{first}?allDates=true"), json!({ "name": "Wozzeck" }));
         client.send(request.by(&organiser)).await.expect("a response").status == 200
@@ -153,7 +150,6 @@ async fn the_maps_of_a_version_6_directory_are_in_order_also_with_later_seats() 
     };
     assert_eq!(drawn().await, ["A: 1 2 3 4 5 6 7 8", "B: 1 2 3 4 5 6 7 8"]);
 
-    done(&cluster, 0, &["raise"]);
     let path = format!("/api{show}/seats");
     let category = client.list(&path, None, 100).await.expect("segments")[0]["categoryId"].clone();
     let later =
@@ -200,7 +196,8 @@ async fn a_released_cluster_is_upgraded_under_load() {
             load.wait_for(10).await;
         }
     }
-    assert_eq!(shows_after_raise(&cluster, 3).await, ["Hamlet"; 3]);
+    done(&cluster, 0, &["raise"]);
+    assert_eq!(show_names(&cluster).await, ["Hamlet"; 3]);
     load.wait_for(10).await;
     load.end(&cluster).await;
     let compared = holdfast(&["verify", "--operator", &operators.join(",")]);
@@ -232,36 +229,65 @@ async fn a_directory_of_the_first_version_opens_and_continues() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn released_logs_decide_as_before_and_their_orders_survive_the_raise() {
-    for version in [2, 3, 4, 7, 9, 10, 11] {
+    for version in [2, 3, 4, 9, 10, 11] {
         replay_and_raise(version).await;
     }
 }
 
-/// The archive of such a version also has an early backup, and the log from there to the directory's last entry.
+/// Unpacks a version whose archive also has an early backup, and the log from there to the directory's last entry.
+fn unpack_and_replay(version: u8, dir: &Path) -> PathBuf {
+    let data = unpack(version, dir);
+    let replayed = output_of(&["backup", "drill", "--from", str_of(&dir.join("archived"))], 0);
+    assert_eq!(replayed["state_hash"], state_hash(&data), "{replayed}");
+    data
+}
+
 async fn replay_and_raise(version: u8) {
     let dir = TestDir::new();
-    let data = unpack(version, dir.path());
-    let replayed = output_of(&["backup", "drill", "--from", str_of(&dir.path().join("archived"))], 0);
-    assert_eq!(replayed["state_hash"], state_hash(&data), "{replayed}");
-
+    let data = unpack_and_replay(version, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
-    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
-    let operator = client.account("operator@example.com", "correct horse", 0).await.expect("the operator");
-    let sums = async || {
-        let orders = client.list("/api/operator/orders", Some(&operator), 100).await.expect("orders");
-        Vec::from_iter(orders.iter().map(|order| ["id", "total", "refunded"].map(|field| order[field].clone())))
-    };
-    let before = sums().await;
-    assert!(before.iter().any(|[.., refunded]| !refunded.is_null()), "{before:?}");
-    assert_eq!(done(&cluster, 0, &["version"])["version"], version);
+    assert_eq!(done(&cluster, 0, &["version"])["version"], version.max(SERVED_MIN));
+    checked_orders(&cluster, version).await;
     if version != Versions::SHIPPED.max {
         done(&cluster, 0, &["raise"]);
+        checked_orders(&cluster, version).await;
     }
-    assert_eq!(done(&cluster, 0, &["version"])["version"], Versions::SHIPPED.max);
-    assert_eq!(sums().await, before);
     sell(&cluster, "newcomer").await;
     cluster.stop_all();
     assert_verified(&data);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_version_7_directory_with_a_limited_price_waits_for_its_operator() {
+    let dir = TestDir::new();
+    let data = unpack_and_replay(7, dir.path());
+    let mut cluster = Cluster::start(plan(dir.path(), 0)).await.expect("it has no nodes");
+    cluster.grow(Vec::new()).expect("it starts");
+    assert_waits(&cluster, 0, "may be concessions", 7).await;
+    let problems = done(&cluster, 0, &["status"])["problems"].clone();
+    let message = problems[0]["message"].as_str().unwrap_or_default();
+    assert!(message.contains(r#""Early" in "Floor" of "Night Shift""#) && !message.contains("Door"), "{problems}");
+
+    done(&cluster, 0, &["raise", "--to", "11"]);
+    cluster.wait_for_leader().await.expect("it serves");
+    checked_orders(&cluster, 7).await;
+    sell(&cluster, "newcomer").await;
+    cluster.stop_all();
+    assert_verified(&data);
+}
+
+/// Waits until a node gives clients this reason, and checks that it is live, serves nothing, and is at `version`.
+pub async fn assert_waits(cluster: &Cluster, index: usize, reason: &str, version: u8) {
+    let get = async |path: &str| {
+        let response = http(WAIT).get(format!("{}{path}", cluster.urls()[index])).send().await.ok()?;
+        Some((response.status().as_u16(), response.text().await.ok()?))
+    };
+    until(reason, async || get("/readyz").await.is_some_and(|(_, text)| text.contains(reason))).await;
+    for (path, status) in [("/livez", 200), ("/readyz", 503), ("/", 503), ("/api/tickets", 503)] {
+        assert_eq!(get(path).await.map(|(status, _)| status), Some(status), "{path}");
+    }
+    let statuses = cluster.wait_for("it responds", |all| all[index].is_some()).await.expect("a status");
+    assert_eq!(statuses[index].as_ref().map(|status| (status.version, status.ready)), Some((version, false)));
 }
 
 #[tokio::test(flavor = "multi_thread")]
