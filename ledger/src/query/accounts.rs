@@ -1,7 +1,6 @@
 //! Queries about users: their data, sessions, requests, API keys, and idempotency keys.
 
 use super::pages::id_at_end;
-use crate::command::IdempotencyKey;
 use crate::email;
 use crate::entities::{ApiKey, Bootstrap, IdempotencyRecord, Personal, Request, Session, User};
 use crate::id::{ApiKeyId, RequestId, SessionId, UserId};
@@ -74,12 +73,6 @@ pub fn api_keys_of_user<S: Read>(state: &State<S>, user: UserId) -> Result<Vec<(
 /// Returns whether an outcome is recorded under a user's idempotency key.
 pub fn is_remembered<S: Read>(state: &State<S>, user: UserId, key: &str) -> Result<bool, StoreError> {
     Ok(state.row::<IdempotencyRecord>(Table::Idempotency, &keys::text(user.0, key))?.is_some())
-}
-
-/// Returns whether a user's idempotency key is stored for this very request.
-pub fn is_same_request<S: Read>(state: &State<S>, user: UserId, key: &IdempotencyKey) -> Result<bool, StoreError> {
-    let record: Option<IdempotencyRecord> = state.row(Table::Idempotency, &keys::text(user.0, &key.key))?;
-    Ok(record.is_some_and(|record| record.request_hash == key.request_hash))
 }
 
 /// Returns the bootstrap token's hash, and the user who claimed it. `None` before a token is set.

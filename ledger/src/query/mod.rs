@@ -57,8 +57,8 @@ mod visitors;
 
 pub use crate::entry::questions::slots::Slot;
 pub use accounts::{
-    api_key, api_keys_of_user, bootstrap, is_remembered, is_same_request, personal, request, session, sessions_of_user,
-    user, user_by_email,
+    api_key, api_keys_of_user, bootstrap, is_remembered, personal, request, session, sessions_of_user, user,
+    user_by_email,
 };
 pub use after_sale::{admission, refund_request, refund_requests_open};
 pub use answers::{AnsweredSlot, TicketQuestions, answered_slots, answers_of};
@@ -104,7 +104,7 @@ pub use lost_charges::{
 pub use old_prices::possible_concessions;
 pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
-    payments_troubled, sales_of_seller, users_by_email,
+    payments_troubled, users_by_email,
 };
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use organisers::{

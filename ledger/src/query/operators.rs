@@ -1,10 +1,9 @@
 //! Lists for operators: live locks, users, stuck payments, and the audit.
 
 use super::pages::{Cursor, List, Page, id_at_end, page, step};
-use super::tickets::tickets_of_seller_where;
 use crate::email;
-use crate::entities::{AuditRow, Bootstrap, Holding, Order, Payment, Personal, Ticket, User};
-use crate::id::{OrderId, PaymentId, TicketId, UserId};
+use crate::entities::{AuditRow, Bootstrap, Order, Payment, Personal, User};
+use crate::id::{OrderId, PaymentId, UserId};
 use crate::limits::PAGE_ROWS_MAX;
 use crate::state::State;
 use crate::storage::rows::corrupt;
@@ -98,18 +97,6 @@ pub fn users_by_email<S: Read>(
         let id: UserId = state.row_required(list.table, key)?;
         let user = state.row_required(Table::Users, id.as_bytes())?;
         Ok(Some((id, user, state.row_required(Table::Personal, id.as_bytes())?)))
-    })
-}
-
-/// Returns the tickets that a seller has sold, oldest first, with those that were refunded since.
-pub fn sales_of_seller<S: Read>(
-    state: &State<S>,
-    seller: UserId,
-    after: Option<&Cursor>,
-    limit: usize,
-) -> Result<Page<(TicketId, Ticket)>, StoreError> {
-    tickets_of_seller_where(state, seller, after, limit, |_, ticket| {
-        Ok(matches!(ticket.holding, Holding::Sold { .. }) || ticket.refunded.is_some())
     })
 }
 

@@ -145,8 +145,6 @@ fn operators_list_locks_users_and_stuck_payments() {
     assert_eq!(emails, ["alice@example.com", "bob@example.com", "carol@example.com"]);
     assert_eq!(named("BO").into_iter().map(|(id, ..)| id).collect::<Vec<_>>(), [market.bob]);
     assert!(named("bob@example.com.").is_empty());
-    let sold = all(1, |after, limit| sales_of_seller(state, market.alice, after, limit));
-    assert_eq!(sold.into_iter().map(|(id, _)| id).collect::<Vec<_>>(), [market.sold]);
 
     assert_eq!(all(1, |after, limit| payments(state, after, limit)).len(), 2);
     let stuck = |market: &Market| {

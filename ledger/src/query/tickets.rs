@@ -187,7 +187,7 @@ pub fn tickets_of_seller<S: Read>(
     tickets_of_seller_where(state, seller, after, limit, |_, _| Ok(true))
 }
 
-pub(super) fn tickets_of_seller_where<S: Read>(
+fn tickets_of_seller_where<S: Read>(
     state: &State<S>,
     seller: UserId,
     after: Option<&Cursor>,
