@@ -648,6 +648,8 @@ pub enum Refusal {
         amount: Option<(u64, Currency)>,
         ticket_count: Option<u32>,
     },
+    /// The shop would be left without an administrator.
+    LastAdministrator,
 }
 
 impl From<Unavailable> for Refusal {

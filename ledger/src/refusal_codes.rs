@@ -52,6 +52,7 @@ refusal_codes! {
     WebhookNotFound => "webhook_not_found", "There is no such webhook";
     PlaceNotFound => "place_not_found", "The caller is not waiting for this";
     EmailInUse => "email_in_use", "Another account has this email address";
+    LastAdministrator => "last_administrator", "The last administrator cannot be banned or erased, or lose that role";
     BootstrapClaimed => "bootstrap_claimed", "The cluster has its first operator";
     BootstrapRefused => "bootstrap_refused", "The bootstrap token is wrong";
     TooMany { what: Bound::ServiceKeys, .. } => "too_many_service_keys", "There are `max` keys of services";

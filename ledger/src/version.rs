@@ -339,6 +339,8 @@ features! {
     MixedChoices = 12,
     /// A party that is larger than a standing category cannot join its waiting list.
     StandingParties = 12,
+    /// The last administrator cannot ban or erase their own account, or give up its role.
+    LastAdministrator = 12,
     /// An action on money or tickets can name what its caller saw.
     Expectations = 12,
     /// Staff confirm that returned money has come again, and an amount to return that is far above the total.

@@ -213,6 +213,7 @@ pub(crate) fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::EmailRequired
         | Refusal::Answer(crate::outcome::AnswerRefusal::Required { .. })
         | Refusal::EmailNotProven
+        | Refusal::LastAdministrator
         | Refusal::GuestHasOrder { .. } => true,
         refusal => crate::best_available::is_shortage(refusal),
     }

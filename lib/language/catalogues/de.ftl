@@ -1700,6 +1700,7 @@ error-awaits_bank_transfer = Eine Bestellung wartet auf Ihre Überweisung. Warte
 error-balance_open = Ihr Konto hat noch einen Saldo oder ein Ticket zu senden.
 error-organiser_has_sales = Sie haben eine kommende Veranstaltung mit verkauften Tickets.
 error-refunds_owed = Ihre Käufer warten noch auf Erstattungen.
+error-last_administrator = Nur Ihr Konto verwaltet diesen Shop. Geben Sie zuerst einem anderen Konto diese Rolle.
 error-too_many_api_keys = Mehr Schlüssel sind nicht möglich.
 error-above_max_price = Die übrigen Tickets kosten mehr.
 error-no_adjacent_seats = So viele Plätze sind nicht nebeneinander frei.

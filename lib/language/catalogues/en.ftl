@@ -1693,6 +1693,7 @@ error-awaits_bank_transfer = An order waits for your bank transfer. Wait for its
 error-balance_open = Your account still has a balance, or a ticket to send.
 error-organiser_has_sales = You organise a coming event with sold tickets.
 error-refunds_owed = Your buyers still wait for refunds.
+error-last_administrator = You are this shop’s last administrator. Give another account that role first.
 error-too_many_api_keys = You have as many keys as you may.
 error-above_max_price = The tickets that are left cost more.
 error-no_adjacent_seats = That many seats are not free side by side.

@@ -1704,6 +1704,7 @@ error-awaits_bank_transfer = Un pedido espera tu transferencia. Espera las entra
 error-balance_open = Tu cuenta aún tiene saldo o una entrada por enviar.
 error-organiser_has_sales = Organizas un evento futuro con entradas vendidas.
 error-refunds_owed = Tus compradores aún esperan reembolsos.
+error-last_administrator = Solo tu cuenta administra esta tienda. Da primero ese rol a otra cuenta.
 error-too_many_api_keys = No puedes tener más claves.
 error-above_max_price = Las entradas que quedan cuestan más.
 error-no_adjacent_seats = No hay tantos asientos libres juntos.

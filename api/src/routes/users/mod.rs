@@ -68,7 +68,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(account::erase), Need::SignIn, Load::Exempt)
         .takes_if_match()
         .errors(&["awaits_bank_transfer balance_open email_not_proven guest_has_order organiser_has_sales"])
-        .errors(&["refunds_owed wrong_password"])
+        .errors(&["last_administrator refunds_owed wrong_password"])
         .route(routes!(account::change_email), Need::SignIn, Load::Exempt)
         .takes_if_match()
         .errors(&["email_in_use too_many_requests wrong_password"])

@@ -23,6 +23,9 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         RequestNotFound => (StatusCode::GONE, "This link was used or has expired; request another email"),
         Invalid { .. } => (StatusCode::BAD_REQUEST, "Invalid value"),
         EmailInUse => (StatusCode::BAD_REQUEST, "Email in use"),
+        LastAdministrator => {
+            (StatusCode::CONFLICT, "This is the last administrator. Give another account that role first")
+        }
         BootstrapClaimed => (StatusCode::CONFLICT, "The cluster already has an operator; ask them for the role"),
         BootstrapRefused => (StatusCode::FORBIDDEN, "This is not the bootstrap token"),
         TooMany { what: Bound::Webhooks, max } if *max as usize == ORGANISER_WEBHOOKS_MAX => {

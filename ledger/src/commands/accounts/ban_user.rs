@@ -20,6 +20,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
     if entry.user(id)?.ok_or(Refusal::UserNotFound)?.banned {
         return unchanged();
     }
+    entry.check_administrator_remains(caller, id)?;
     entry.reclaim_user(id)?;
     entry.leave_waiting_lists(id)?;
     entry.leave_lines(id, LeftReason::Banned)?;

@@ -12,6 +12,7 @@ use crate::id::UserId;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// The lifetime of a forced token, in milliseconds.
 const FORCED_TOKEN_TTL_MS: u64 = 3_600_000;
@@ -19,6 +20,9 @@ const FORCED_TOKEN_TTL_MS: u64 = 3_600_000;
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, token_hash: &[u8]) -> Decided {
     let (id, session) = caller.session()?;
     use_token(entry, id, token_hash)?;
+    if entry.has(Feature::LastAdministrator) {
+        entry.list_administrator(id, true)?;
+    }
     let mut user = entry.user_required(id)?;
     entry.close_other_sessions(id, &mut user, session)?;
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| {

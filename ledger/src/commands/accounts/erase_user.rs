@@ -32,6 +32,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
     if entry.user(id)?.ok_or(Refusal::UserNotFound)?.erased {
         return unchanged();
     }
+    entry.check_administrator_remains(caller, id)?;
     entry.check_no_sold_show(id)?;
     entry.check_owes_nothing(id)?;
     entry.check_balances_settled(id)?;

@@ -17,6 +17,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId, r
     if user.roles == roles {
         return unchanged();
     }
+    if !roles.operator_admin {
+        entry.check_administrator_remains(caller, id)?;
+    }
     entry.list_administrator(id, roles.operator_admin)?;
     entry.close_sessions(id, &mut user)?;
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| {

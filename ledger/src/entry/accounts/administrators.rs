@@ -1,8 +1,11 @@
 //! The known administrators. While there is none, the role can be claimed again with a new token.
+//!
+//! Story: "the last administrator stays".
 
 use crate::entities::Bootstrap;
-use crate::entry::Entry;
+use crate::entry::{Caller, Entry, Stop};
 use crate::id::UserId;
+use crate::outcome::Refusal;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -22,6 +25,25 @@ impl<S: Write> Entry<'_, S> {
             (true, false) => self.state.unmark(Table::Administrators, user.as_bytes()),
             _ => Ok(()),
         }
+    }
+
+    /// Checks that an administrator who gives up their own rights leaves a known one. One who changes another user
+    /// remains, and the cluster can appoint a new one.
+    pub fn check_administrator_remains(&mut self, caller: &Caller, leaving: UserId) -> Result<(), Stop> {
+        if !self.has(Feature::LastAdministrator)
+            || caller.user() != Ok(leaving)
+            || !self.user_required(leaving)?.administers()
+        {
+            return Ok(());
+        }
+        let first = self.state.row::<Bootstrap>(Table::Bootstrap, &[])?.and_then(|bootstrap| bootstrap.claimed_by);
+        let listed = self.state.keys(Table::Administrators, &[], CHECKED_MAX)?;
+        for user in listed.iter().filter_map(|key| keys::id_at(key, 0)).map(UserId).chain(first) {
+            if user != leaving && self.user_required(user)?.administers() {
+                return Ok(());
+            }
+        }
+        Err(Refusal::LastAdministrator.into())
     }
 
     /// Returns whether a new token may replace `bootstrap`: it is unused, or no known administrator is left.

@@ -169,7 +169,7 @@ impl Names {
                 String::new()
             }
             EmailInUse | CurrenciesDiffer | StaleFence | PaymentConflict | IdempotencyKeyReused => String::new(),
-            OutboxFull | EntryTooLarge | BootstrapClaimed | BootstrapRefused => String::new(),
+            OutboxFull | EntryTooLarge | BootstrapClaimed | BootstrapRefused | LastAdministrator => String::new(),
             RequestNotFound | KeyNotFound | WebhookNotFound | PlaceNotFound => String::new(),
             RefundAsked | RefundRefused | RefundNotAsked | RefundNotFailed => String::new(),
             DisputeOpen | RefundSent | NotOnInvoice | NothingToCorrect | RefundsOwed => String::new(),
