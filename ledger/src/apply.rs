@@ -66,6 +66,7 @@ impl<S: Write> Entry<'_, S> {
             None => settle(commands::edit::merged(self, &caller, &submitted.command))?,
         };
         let command = merged.as_ref().ok().and_then(Option::as_ref).unwrap_or(&submitted.command);
+        let audited_minor = self.audited_sum(command)?;
         self.is_by_user = caller.user().is_ok() && caller.operator().is_err();
         let settled = match &merged {
             Ok(_) => settle(commands::run(self, &caller, command))?,
@@ -75,7 +76,7 @@ impl<S: Write> Entry<'_, S> {
         self.keep_language(&settled)?;
         self.review_touched()?;
         let settled = self.hide_draft(&caller, command, settled)?;
-        self.audit(&caller, command, &settled)?;
+        self.audit(&caller, command, &settled, audited_minor)?;
         if let Some((user, key, is_counted)) = key {
             self.remember(user, key, is_counted, &settled)?;
         }

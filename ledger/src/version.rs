@@ -339,6 +339,8 @@ features! {
     MixedChoices = 12,
     /// A party that is larger than a standing category cannot join its waiting list.
     StandingParties = 12,
+    /// The audit records the new roles, the rights of an organiser, and the amount of a refund.
+    AuditValues = 12,
     /// The last administrator cannot ban or erase their own account, or give up its role.
     LastAdministrator = 12,
     /// An action on money or tickets can name what its caller saw.

@@ -3,18 +3,34 @@
 use axum::extract::State;
 use axum::response::Response;
 use data_encoding::HEXLOWER;
+use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Service;
-use holdfast_ledger::entities::{AuditActor, AuditRow, AuditSubject};
+use holdfast_ledger::entities::{AuditAction, AuditActor, AuditRow, AuditSubject};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 
+use super::users::role_names;
 use crate::app::{App, Ledger};
 use crate::extract::PageQuery;
 use crate::extract::paging::Paging;
 use crate::extract::roles::OperatorReader;
-use crate::model::operator::audit::AuditView;
+use crate::model::operator::audit::{AuditValues, AuditView};
 use crate::wire::error::ApiError;
+
+fn values(action: AuditAction) -> Option<AuditValues> {
+    let none = AuditValues::default();
+    Some(match action {
+        AuditAction::RolesSet(roles) => AuditValues { roles: Some(role_names(roles)), ..none },
+        AuditAction::OrganiserSet { approved, shows_max, bank_transfers } => {
+            AuditValues { approved: Some(approved), shows_max, bank_transfers: Some(bank_transfers), ..none }
+        }
+        AuditAction::Refunded(minor, currency) | AuditAction::Repaid(minor, currency) => {
+            AuditValues { amount: Some(Price::new(minor, currency)), currency: Some(currency), ..none }
+        }
+        _ => return None,
+    })
+}
 
 impl AuditView {
     fn read(state: &Ledger, seq: u64, row: &AuditRow) -> Result<AuditView, StoreError> {
@@ -40,6 +56,7 @@ impl AuditView {
             seq,
             actor_email,
             subject_name,
+            values: values(row.action),
             log_index: row.index,
             time: rfc3339(row.time_ms),
             actor: match row.actor {

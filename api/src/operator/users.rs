@@ -33,14 +33,17 @@ use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
 /// The names of the roles that can be given.
 const ROLES: [&str; 3] = choices::AccountRole::WORDS;
 
+pub(super) fn role_names(Roles { seller, operator_read, operator_admin }: Roles) -> Vec<Cow<'static, str>> {
+    let held = ROLES.into_iter().zip([seller, operator_read, operator_admin]);
+    held.filter(|(_, has)| *has).map(|(name, _)| name.into()).collect()
+}
+
 impl<'a> AccountView<'a> {
     pub fn new(id: UserId, user: &User, personal: Option<&'a Personal>) -> AccountView<'a> {
-        let Roles { seller, operator_read, operator_admin } = user.roles;
-        let held = ROLES.into_iter().zip([seller, operator_read, operator_admin]);
         AccountView {
             id,
             email: personal.map(|personal| personal.email.as_str()).map(Cow::from),
-            roles: held.filter(|(_, has)| *has).map(|(name, _)| name.into()).collect(),
+            roles: role_names(user.roles),
             banned: user.banned,
             erased: user.erased,
             guest: user.guest.is_some(),

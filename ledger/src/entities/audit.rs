@@ -2,8 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::accounts::Roles;
 use super::keys::Service;
 use crate::id::{OrderId, UserId, WebhookId};
+use crate::money::Currency;
 
 /// The operator of an audited action.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,6 +109,18 @@ pub enum AuditAction {
     CorrectReceipts,
     SetBankAccount,
     RecordBankMoney,
+    /// `SetRoles` with the new roles. Since version 12 of the cluster, like the next three.
+    RolesSet(Roles),
+    /// `SetOrganiser` with the new rights. `shows_max` is `None` if the shop's limit applies.
+    OrganiserSet {
+        approved: bool,
+        shows_max: Option<u32>,
+        bank_transfers: bool,
+    },
+    /// `RequestRefund` with the amount that it has added or retried, in minor units.
+    Refunded(u64, Currency),
+    /// `RecordManualRefund` with the amount that was paid, in minor units.
+    Repaid(u64, Currency),
 }
 
 impl Operation {
@@ -136,13 +150,13 @@ impl AuditAction {
     /// Returns the name on the wire.
     pub fn name(&self) -> &'static str {
         match self {
-            AuditAction::SetRoles => "set_roles",
+            AuditAction::SetRoles | AuditAction::RolesSet(_) => "set_roles",
             AuditAction::BanUser => "ban_user",
             AuditAction::UnbanUser => "unban_user",
             AuditAction::EraseUser => "erase_user",
             AuditAction::ClaimOperator => "claim_operator",
             AuditAction::ReleaseLock => "release_lock",
-            AuditAction::RequestRefund => "request_refund",
+            AuditAction::RequestRefund | AuditAction::Refunded(..) => "request_refund",
             AuditAction::RegisterServiceKey => "register_service_key",
             AuditAction::RevokeServiceKey => "revoke_service_key",
             AuditAction::RetireNodeKey => "retire_node_key",
@@ -166,7 +180,7 @@ impl AuditAction {
             AuditAction::SettleLostCharge => "settle_lost_charge",
             AuditAction::SetShowPolicy => "set_show_policy",
             AuditAction::SetBranding => "set_branding",
-            AuditAction::SetOrganiser => "set_organiser",
+            AuditAction::SetOrganiser | AuditAction::OrganiserSet { .. } => "set_organiser",
             AuditAction::MoveShow => "move_show",
             AuditAction::RenameShow => "rename_show",
             AuditAction::CancelShow => "cancel_show",
@@ -175,7 +189,7 @@ impl AuditAction {
             AuditAction::CloseRoom => "close_room",
             AuditAction::SetRoomCeiling => "set_room_ceiling",
             AuditAction::ResendTickets => "resend_tickets",
-            AuditAction::RecordManualRefund => "record_manual_refund",
+            AuditAction::RecordManualRefund | AuditAction::Repaid(..) => "record_manual_refund",
             AuditAction::ResumeSale => "resume_sale",
             AuditAction::ChangeShow => "change_show",
             AuditAction::PutProfile => "put_profile",

@@ -7,9 +7,11 @@ use holdfast_events::order_number::order_number;
 use http::Uri;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS};
+use super::users::role_names;
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
+use crate::ui::money::AmountExt;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -44,7 +46,7 @@ const VERBS: [(&str, &str); 37] = [
     ("retry_capture", "Retried a charge"),
     ("set_branding", "Changed the name, logo or colour"),
     ("set_deployment", "Changed the provider or broker"),
-    ("set_organiser", "Changed the approval or limit"),
+    ("set_organiser", "Set the organiser’s rights"),
     ("set_policy", "Changed the rules of the sale"),
     ("set_roles", "Set the roles"),
     ("set_shop_settings", "Changed the shop’s settings"),
@@ -79,6 +81,8 @@ fn short(hash: &str) -> &str {
 trait AuditRowExt {
     fn who(&self) -> Party;
     fn what(&self) -> String;
+    /// Describes what the action has set or refunded.
+    fn outcome(&self) -> Option<String>;
     fn whom(&self) -> Party;
     fn short_hash(&self) -> &str;
 }
@@ -103,6 +107,18 @@ impl AuditRowExt for AuditView {
             first.make_ascii_uppercase();
         }
         words
+    }
+
+    fn outcome(&self) -> Option<String> {
+        let values = self.values.as_ref()?;
+        let parts = [
+            values.roles.as_deref().map(role_names),
+            values.approved.map(|is_approved| if is_approved { "Approved" } else { "Not approved" }.into()),
+            values.shows_max.map(|max| format!("limit of events: {max}")),
+            values.bank_transfers.filter(|may| *may).map(|_| "may take bank transfers".into()),
+            values.amount.zip(values.currency).map(|(amount, currency)| amount.shown(currency.code())),
+        ];
+        Some(parts.into_iter().flatten().collect::<Vec<String>>().join(", "))
     }
 
     fn whom(&self) -> Party {

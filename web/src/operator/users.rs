@@ -1,5 +1,7 @@
 //! Accounts: finding them, banning them, their roles, and their addresses.
 
+use std::borrow::Cow;
+
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
@@ -42,13 +44,15 @@ impl UserExt for User {
     }
 
     fn roles(&self) -> String {
-        let names: Vec<&str> = ROLES.iter().filter(|(role, _)| self.has(role)).map(|(_, name)| *name).collect();
-        match (self.guest, names.is_empty()) {
-            (true, _) => "Guest".into(),
-            (_, true) => "Buyer".into(),
-            _ => names.join("; "),
-        }
+        if self.guest { "Guest".into() } else { role_names(&self.roles) }
     }
+}
+
+/// Describes the roles of an account.
+pub fn role_names(roles: &[Cow<str>]) -> String {
+    let has = |role: &str| roles.iter().any(|has| has == role);
+    let names: Vec<&str> = ROLES.iter().filter(|(role, _)| has(role)).map(|(_, name)| *name).collect();
+    if names.is_empty() { "Buyer".into() } else { names.join("; ") }
 }
 
 #[derive(Template)]

@@ -2,11 +2,13 @@
 
 use std::borrow::Cow;
 
+use holdfast_events::wire::Price;
 use holdfast_events::wire::time::Rfc3339;
+use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::Time;
+use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
 /// One action of an operator, or of an organiser's staff.
 #[derive(Serialize, Deserialize, ToSchema)]
@@ -33,10 +35,38 @@ pub struct AuditView {
     /// The current address of a user, or the name of a show or ticket.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject_name: Option<String>,
+    /// Absent for other actions, and in rows from before cluster version 12.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub values: Option<AuditValues>,
     /// The SHA-256 of the row and the previous hash: 64 hex digits.
     pub hash: String,
     /// The hash of the previous row; zeros for the first.
     pub previous_hash: String,
+}
+
+/// What an action has set or refunded.
+#[derive(Default, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AuditValues {
+    /// For `set_roles`: the new roles.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub roles: Option<Vec<Cow<'static, str>>>,
+    /// For `set_organiser`, like the next two: whether the account is now approved.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub approved: Option<bool>,
+    /// Its own limit of shows, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shows_max: Option<u32>,
+    /// Whether it may take bank transfers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bank_transfers: Option<bool>,
+    /// For `request_refund` and `record_manual_refund`, unless it is 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub amount: Option<Price>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<CurrencyCode>)]
+    pub currency: Option<Currency>,
 }
 
 /// The result of a scan.

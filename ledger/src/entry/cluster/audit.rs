@@ -31,8 +31,15 @@ pub(crate) fn row_digest(seq: u64, row: &AuditRow) -> [u8; 32] {
 }
 
 impl<S: Write> Entry<'_, S> {
-    /// Adds a row to the audit, if an operator's command has changed something.
-    pub fn audit(&mut self, caller: &Caller, command: &Command, settled: &Settled) -> Result<(), StoreError> {
+    /// Adds a row to the audit, if an operator's command has changed something. `before_minor` is the command's
+    /// [`Entry::audited_sum`].
+    pub fn audit(
+        &mut self,
+        caller: &Caller,
+        command: &Command,
+        settled: &Settled,
+        before_minor: u64,
+    ) -> Result<(), StoreError> {
         let by_staff = std::mem::take(&mut self.acts_as_staff);
         let Ok((reply, _)) = settled.as_ref().map(Reply::split_kept) else { return Ok(()) };
         if *reply == Reply::Unchanged || self.is_ordinary_use(caller, command, by_staff)? {
@@ -58,6 +65,7 @@ impl<S: Write> Entry<'_, S> {
             Command::UndoAdmission { scanner: Scanner::Gate(gate), .. } => AuditActor::Gate(*gate),
             _ => actor,
         };
+        let action = self.with_values(action, &subject, before_minor)?;
         self.add_audit_row(actor, action, subject)
     }
 

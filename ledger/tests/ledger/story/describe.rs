@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use holdfast_ledger::State;
 use holdfast_ledger::entities::{
-    Admission, AuditActor, AuditRow, AuditSubject, Dispute, Holding, Order, OrderStatus, Payment, Place, PlaceStatus,
-    Refund, RefundAnswer, RefundRequest, Ticket, Timing, User, Webhook,
+    Admission, AuditAction, AuditActor, AuditRow, AuditSubject, Dispute, Holding, Order, OrderStatus, Payment, Place,
+    PlaceStatus, Refund, RefundAnswer, RefundRequest, Ticket, Timing, User, Webhook,
 };
 use holdfast_ledger::event::{Event, EventBody, More};
 use holdfast_ledger::id::{Id, OrderId, TicketId};
@@ -521,7 +521,15 @@ impl Names {
                 AuditSubject::Show(show) => self.of(show.0),
             };
             let seq = u64::from_be_bytes(key[..].try_into()?);
-            writeln!(told, "{seq} {} {actor}: {} {subject}", time(row.time_ms), row.action.name())?;
+            let values = match row.action {
+                AuditAction::RolesSet(roles) => format!(", {roles:?}"),
+                action @ AuditAction::OrganiserSet { .. } => format!(", {action:?}"),
+                AuditAction::Refunded(minor, currency) | AuditAction::Repaid(minor, currency) => {
+                    format!(", {}", money(minor, currency))
+                }
+                _ => String::new(),
+            };
+            writeln!(told, "{seq} {} {actor}: {} {subject}{values}", time(row.time_ms), row.action.name())?;
         }
         Ok(told)
     }
