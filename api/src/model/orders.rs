@@ -131,6 +131,10 @@ pub struct LineView<'a> {
     #[serde(rename = "sellerId", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub seller_id: Option<UserId>,
+    /// Present and true if it is not sent, and its seller is banned or erased. It is refunded at `sendBy`.
+    #[serde(rename = "sellerGone", default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub seller_gone: bool,
     /// Present while its seller is not asked to send it. `sendBy` does not apply then, and is renewed afterwards.
     #[serde(rename = "deliveryWaitsFor", skip_serializing_if = "Option::is_none")]
     pub delivery_waits_for: Option<DeliveryHoldName>,

@@ -71,6 +71,8 @@ pub struct OrderDetails {
     pub may_be_charged: BTreeSet<OrderId>,
     /// The accounts to which awaited bank transfers go.
     pub bank_accounts: BTreeMap<OrderId, BankAccountView>,
+    /// The unsent tickets of sellers who are banned or erased.
+    pub stranded: BTreeSet<(OrderId, TicketId)>,
     /// The names of the buyers.
     pub names: BTreeMap<OrderId, String>,
     /// The names on tickets, each with the user who has given it.
@@ -97,6 +99,7 @@ impl OrderDetails {
             details.charged_back.extend(read.charged_back);
             details.from_waiting_list.extend(read.from_waiting_list);
             details.names.extend(read.names);
+            details.stranded.extend(read.stranded);
             details.bank_accounts.extend(read.bank_accounts);
             details.holder_names.extend(read.holder_names);
             details.may_be_charged.extend(read.may_be_charged);
@@ -160,6 +163,10 @@ impl OrderDetails {
                         .may_be_charged
                         .extend(query::payment(state, payment)?.is_some_and(is_charged).then_some(*id));
                 }
+            }
+            for delivery in order.awaited_deliveries() {
+                let is_gone = query::user(state, delivery.seller)?.is_none_or(|seller| !seller.in_good_standing());
+                details.stranded.extend(is_gone.then_some((*id, delivery.ticket)));
             }
             // A refund removes the admissions.
             let paid = if order.status == OrderStatus::Complete { order.lines.as_slice() } else { &[] };
@@ -292,7 +299,7 @@ impl OrderDetails {
         for order in self.charged_back.iter().chain(&self.may_be_charged) {
             shown.extend_from_slice(order.as_bytes());
         }
-        for (_, ticket) in self.unseen.keys() {
+        for (_, ticket) in self.unseen.keys().chain(&self.stranded) {
             shown.extend_from_slice(ticket.as_bytes());
         }
         shown.extend(self.refusal_ends_ms.values().flat_map(|ends_ms| ends_ms.to_be_bytes()));

@@ -1,10 +1,11 @@
 //! Queries about the tickets that their sellers send.
 
-use super::pages::{Cursor, List, Page, id_at_end, page, page_between};
-use crate::entities::{Delivery, Order};
+use super::pages::{Cursor, List, Page, id_at_end, page, page_between, step};
+use crate::entities::{Delivery, Order, User};
 use crate::id::{OrderId, UserId};
 use crate::state::State;
 use crate::storage::keys;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -26,6 +27,25 @@ pub fn awaited_deliveries<S: Read>(
             // A failed refund leaves the ticket with its buyer, who is still owed the money.
             own.extend(state.is_paid_for(id, &order, delivery.ticket)?.then_some(*delivery));
         }
+        Ok((!own.is_empty()).then_some((id, order, own)))
+    })
+}
+
+/// Returns a step of the orders that wait for the tickets of a seller who is banned or erased, seller by seller.
+pub fn stranded_deliveries<S: Read>(
+    state: &State<S>,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<OrderDeliveries>, StoreError> {
+    let list = List { table: Table::DeliveriesBySeller, prefix: &[], order: Direction::Ascending };
+    step(state, &list, after, limit, |key| {
+        let seller = UserId(keys::id_at(key, 0).ok_or_else(|| corrupt(list.table, key, "short key"))?);
+        if state.row_required::<User>(Table::Users, seller.as_bytes())?.in_good_standing() {
+            return Ok(None);
+        }
+        let id = OrderId(id_at_end(list.table, key)?);
+        let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
+        let own: Vec<Delivery> = order.awaited_deliveries().filter(|it| it.seller == seller).copied().collect();
         Ok((!own.is_empty()).then_some((id, order, own)))
     })
 }

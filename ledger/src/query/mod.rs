@@ -78,7 +78,7 @@ pub(crate) use bookings::{customer_lines, names_its_buyer};
 pub use box_office::{repayments_due, tills};
 pub use branding::{branding, logo};
 pub use contested::{early_refusal, refusal_of_newcomer, refusal_of_ticket};
-pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries};
+pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries, stranded_deliveries};
 pub use discounts::{KnownCode, code_text, discount, discount_codes, discounts, has_discounts, known_code};
 pub use door::{
     DoorGuest, conflicts, door_counts, gate, gate_uploads, gates, gates_of_seller, guest_at_door, guests,

@@ -729,6 +729,7 @@ order-the-tickets-are-yours =
     }
 order-seller-marked-as-sent = Der Verkäufer hat es am { $time } als gesendet markiert. Ist nichts angekommen, beantragen Sie unten eine Erstattung.
 order-seller-sends-email-address = Der Verkäufer sendet es bis { $time } an Ihre E-Mail-Adresse. Sonst erhalten Sie Ihr Geld zurück.
+order-seller-is-gone = Das Konto des Verkäufers ist geschlossen. Rechnen Sie daher nicht mit diesem Ticket. Wurde es bis { $time } nicht gesendet, erhalten Sie Ihr Geld zurück.
 order-delivery-waits-for-dispute = Der Verkäufer muss es erst senden, wenn Ihre Bank über Ihre Reklamation entschieden hat.
 order-ticket-of-count = Ticket 1 von { $count }
 order-ticket-no-code-while = Dieses Ticket hat keinen Code, solange es zum Weiterverkauf angeboten wird.

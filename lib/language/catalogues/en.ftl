@@ -722,6 +722,7 @@ order-the-tickets-are-yours =
     }
 order-seller-marked-as-sent = The seller has marked it as sent on { $time }. If nothing has arrived, ask for a refund below.
 order-seller-sends-email-address = The seller sends it to your email address by { $time }. If not, you get your money back.
+order-seller-is-gone = The seller’s account is closed, so do not count on this ticket. Unless it has been sent by { $time }, you get your money back.
 order-delivery-waits-for-dispute = The seller does not have to send it until your bank has decided your dispute.
 order-ticket-of-count = Ticket 1 of { $count }
 order-ticket-no-code-while = This ticket has no code while it is offered for resale.

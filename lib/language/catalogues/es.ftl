@@ -733,6 +733,7 @@ order-the-tickets-are-yours =
     }
 order-seller-marked-as-sent = El vendedor la marcó como enviada el { $time }. Si no ha llegado nada, solicita abajo un reembolso.
 order-seller-sends-email-address = El vendedor la enviará a tu correo antes del { $time }. Si no, te devolveremos el dinero.
+order-seller-is-gone = La cuenta del vendedor está cerrada, así que no cuentes con esta entrada. Si no se ha enviado antes del { $time }, recuperas tu dinero.
 order-delivery-waits-for-dispute = El vendedor no tiene que enviarla hasta que tu banco resuelva la disputa.
 order-ticket-of-count = Entrada 1 de { $count }
 order-ticket-no-code-while = Esta entrada no tiene código mientras esté en reventa.

@@ -21,6 +21,7 @@ mod search;
 mod sellers;
 mod settings;
 mod statement;
+mod unsent;
 mod users;
 mod webhooks;
 

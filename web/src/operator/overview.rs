@@ -12,6 +12,7 @@ use serde::de::IgnoredAny;
 
 use super::cluster::{Cluster, ClusterExt};
 use super::desk::OperatorLayout;
+use super::unsent::Unsent;
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
@@ -126,11 +127,14 @@ async fn tasks(api: &Api) -> Vec<Task> {
         has_trouble |= count(api, trouble).await.0 > 0;
     }
     let is_owed = count(api, "refunds-owed?").await.0 > 0 || count(api, "lost-charges?").await.0 > 0;
+    let is_stranded = Unsent::stranded(api).await.is_ok_and(|unsent| !unsent.orders.is_empty());
+    let stranded = is_stranded.then(|| "Buyers wait for tickets of a seller who is banned or erased.".into());
     let tasks = [
         ("/operator/settings", rejected_tokens(api).await),
         ("/operator/refunds", requests(asked, has_more)),
         (PAYMENTS, has_trouble.then(|| "Some payments have failed, are disputed or are stuck.".into())),
         (OWED, is_owed.then(|| "Buyers are still owed money.".into())),
+        ("/operator/payouts#stranded", stranded),
         ("/operator/payouts?status=due", payouts_by_hand(api).await),
     ];
     tasks.into_iter().filter_map(|(path, words)| Some(Task { path, words: words? })).collect()

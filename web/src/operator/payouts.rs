@@ -2,7 +2,6 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::deliveries::DeliveriesView;
 use holdfast_api::model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutPolicyView, PayoutView};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::OWN_SELLERS_MAX;
@@ -11,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::desk::{ListQuery, OperatorLayout, ROWS, done};
 use super::sellers::account_at;
+use super::unsent::Unsent;
 use super::users::User;
 use crate::client::api::query;
 use crate::client::error::PageError;
@@ -41,9 +41,7 @@ struct PayoutsPage {
     chrome: Chrome,
     desk: OperatorLayout,
     policy: PayoutPolicyView,
-    /// The tickets that the end of a restore's pause refunds, and whether these are all.
-    overdue: Vec<DeliveriesView<'static>>,
-    is_overdue_whole: bool,
+    unsent: Vec<Unsent>,
     totals: Vec<BalanceTotalsView>,
     failed: Vec<BalanceView>,
     /// The balances that refunds wait for.
@@ -83,13 +81,12 @@ impl PayoutsPage {
             ("delayDays", &policy.delay_days.to_string()),
             ("ownSellers", &own.join(", ")),
         ];
-        let (overdue, is_overdue_whole) = match policy.paused {
-            true => visit.api.rows("/api/operator/overdue-deliveries", &[], 2).await?,
-            false => (Vec::new(), true),
-        };
+        let mut unsent = vec![Unsent::stranded(&visit.api).await?];
+        if policy.paused {
+            unsent.insert(0, Unsent::overdue(&visit.api).await?);
+        }
         Ok(PayoutsPage {
-            overdue,
-            is_overdue_whole,
+            unsent,
             chrome,
             desk,
             form_state: FormState::of(&saved),

@@ -46,6 +46,7 @@ impl<'a> OrderView<'a> {
             send_by: delivery(line.ticket).map(|it| rfc3339(it.deadline_ms)),
             sent_at: delivery(line.ticket).and_then(|it| it.sent_ms()).map(rfc3339),
             seller_id: delivery(line.ticket).map(|it| it.seller),
+            seller_gone: false,
             delivery_waits_for: order.tagged.delivery_hold.filter(|_| is_awaited(line.ticket)).map(Into::into),
             refused_until: None,
         };
@@ -115,6 +116,7 @@ impl<'a> OrderView<'a> {
             line.changed_after_sale = details.is_changed_after_sale(self.id, line.id);
             line.custody = details.custody(self.id, self.user_id, line.id).map(Cow::from);
             line.refused_until = details.refusal_ends_ms.get(&(self.id, line.id)).copied().map(rfc3339);
+            line.seller_gone = details.stranded.contains(&(self.id, line.id));
             line.resale = details.is_resale(line.id);
             match details.change(self.id, line.id) {
                 Some(LineChange::Cancelled) => line.show_cancelled = true,

@@ -96,14 +96,36 @@ pub async fn overdue_deliveries(
 ) -> Result<Response, ApiError> {
     let now_ms = app.now_ms();
     let read = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let page = query::overdue_deliveries(state, now_ms.max(state.meta().now_ms), after, limit)?;
-        let mut rows = page.rows.into_iter().map(|row| Listed::read(state, row)).collect::<Result<Vec<_>, _>>()?;
-        for (delivery, _, email) in rows.iter_mut().flat_map(|row| &mut row.tickets) {
-            *email = query::personal(state, delivery.seller)?.map(|personal| personal.email);
-        }
-        Ok(query::Page { rows, next: page.next })
+        with_sellers(state, query::overdue_deliveries(state, now_ms.max(state.meta().now_ms), after, limit)?)
     };
     Ok(listing.respond(&listing.read(&app, read).await?, Listed::view))
+}
+
+/// `GET /api/operator/stranded-deliveries`: returns the unsent tickets of banned and erased sellers. Each is refunded at
+/// its deadline, unless an operator refunds it sooner or marks it as sent. A page may be short, and still have a next one.
+#[utoipa::path(
+    get, path = "/api/operator/stranded-deliveries", tag = "operators", security(("session" = ["operator-read"])),
+    params(PageQuery),
+    responses((status = 200, description = "A page of orders", body = Vec<DeliveriesView>))
+)]
+pub async fn stranded_deliveries(
+    State(app): State<App>,
+    _: OperatorReader,
+    listing: Paging,
+) -> Result<Response, ApiError> {
+    let read = |state: &Ledger, after: Option<&Cursor>, limit| {
+        with_sellers(state, query::stranded_deliveries(state, after, limit)?)
+    };
+    Ok(listing.respond(&listing.search(&app, read).await?, Listed::view))
+}
+
+/// Adds the tickets and the addresses of their sellers.
+fn with_sellers(state: &Ledger, page: query::Page<OrderDeliveries>) -> Result<query::Page<Listed>, StoreError> {
+    let mut rows = page.rows.into_iter().map(|row| Listed::read(state, row)).collect::<Result<Vec<_>, _>>()?;
+    for (delivery, _, email) in rows.iter_mut().flat_map(|row| &mut row.tickets) {
+        *email = query::personal(state, delivery.seller)?.map(|personal| personal.email);
+    }
+    Ok(query::Page { rows, next: page.next })
 }
 
 /// `POST /api/orders/:id/sent`: records that the seller has sent their tickets of an order. An operator can do so for

@@ -20,6 +20,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["payout_account_pending payout_account_refused payouts_off too_many_payout_accounts"])
         .route(routes!(deliveries::awaited_deliveries), Need::SellOrRead, Load::Exempt)
         .route(routes!(deliveries::overdue_deliveries), Need::SignIn, Load::Exempt)
+        .route(routes!(deliveries::stranded_deliveries), Need::SignIn, Load::Exempt)
         .route(routes!(deliveries::mark_sent), Need::Sell, Load::Exempt)
         .errors(&["delivery_missed"])
         .route(routes!(deliveries::refund_sale), Need::Sell, Load::Exempt)
