@@ -249,7 +249,7 @@ pub struct StatementRowView {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub payout_id: Option<PayoutId>,
-    /// The event of the order, or the title of a ticket without one.
+    /// The events of the tickets that were sold or refunded, separated by `; `. A ticket without one has its title here.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,
     /// The reference of a payout or its reversal, or an adjustment's reason.

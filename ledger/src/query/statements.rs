@@ -2,8 +2,8 @@
 
 use super::pages::{Cursor, List, Page, step};
 use super::tickets::ticket_required;
-use crate::entities::{Order, StatementKind, StatementRow, StatementSource};
-use crate::id::{OrderId, UserId};
+use crate::entities::{Booking, Order, StatementKind, StatementRow, StatementSource};
+use crate::id::{OrderId, TicketId, UserId};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::rows::corrupt;
@@ -23,7 +23,7 @@ pub struct StatementFilter {
 pub struct StatementLine {
     pub seller: UserId,
     pub row: StatementRow,
-    /// For the row of an order: the event of the seller's first ticket in it, or else that ticket's title.
+    /// For the row of an order: the events of its tickets, or else their titles, each once.
     pub event: Option<String>,
 }
 
@@ -43,17 +43,51 @@ pub fn statement<S: Read>(
             return Ok(None);
         }
         let seller = UserId(keys::id_at(key, 1).ok_or_else(|| corrupt(table, key, "short key"))?);
-        let event = if let StatementSource::Order(order) = row.source { event(state, order, seller)? } else { None };
+        let event =
+            if let StatementSource::Order(order) = row.source { event(state, order, seller, &row)? } else { None };
         Ok(Some(StatementLine { seller, row, event }))
     })
 }
 
-fn event<S: Read>(state: &State<S>, order: OrderId, seller: UserId) -> Result<Option<String>, StoreError> {
+fn event<S: Read>(
+    state: &State<S>,
+    order: OrderId,
+    seller: UserId,
+    row: &StatementRow,
+) -> Result<Option<String>, StoreError> {
+    let mut own = Vec::new();
     for line in state.row_required::<Order>(Table::Orders, order.as_bytes())?.lines {
         let ticket = ticket_required(state, line.ticket)?;
         if ticket.seller == seller {
-            return Ok(Some(ticket.details.event_name.unwrap_or(ticket.title)));
+            own.push((line.ticket, ticket.details.event_name.unwrap_or(ticket.title)));
         }
     }
-    Ok(None)
+    if own.iter().any(|(_, name)| *name != own[0].1) {
+        let booked = booked_tickets(state.bookings_of(order)?, seller, row);
+        own.retain(|(ticket, _)| booked.is_empty() || booked.contains(ticket));
+    }
+    let mut names = Vec::new();
+    for (_, name) in own {
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
+    Ok((!names.is_empty()).then(|| names.join("; ")))
+}
+
+/// Returns the tickets whose money a row is about. A row does not name its booking, but follows it: it is the seller's
+/// last one in that direction, and among several of one moment, one with that amount.
+fn booked_tickets(mut bookings: Vec<Booking>, seller: UserId, row: &StatementRow) -> Vec<TicketId> {
+    let is_fee = row.kind == StatementKind::Fee;
+    let sign = if is_fee { -row.amount_minor.signum() } else { row.amount_minor.signum() };
+    bookings.retain(|it| {
+        it.seller == seller && it.booked_ms <= row.at_ms && it.kind.sign() == sign && !it.kind.is_overpayment()
+    });
+    let last_ms = bookings.iter().map(|it| it.booked_ms).max();
+    bookings.retain(|it| Some(it.booked_ms) == last_ms);
+    let has_amount = |it: &Booking| !is_fee && it.gross_minor() == row.amount_minor.unsigned_abs();
+    if bookings.iter().any(has_amount) {
+        bookings.retain(has_amount);
+    }
+    bookings.iter().flat_map(|it| &it.lines).map(|line| line.ticket).collect()
 }
