@@ -50,6 +50,8 @@ struct PayoutsPage {
     asked: ListQuery,
     balances: Vec<BalanceView>,
     next: Option<String>,
+    /// The query of this page of balances, to which a rejected payout returns.
+    list_query: String,
     form_state: FormState,
     /// A payout or an adjustment that was rejected.
     sent: FormState,
@@ -58,22 +60,16 @@ struct PayoutsPage {
 
 impl PayoutsPage {
     async fn read(visit: &Visit, uri: &Uri) -> Result<PayoutsPage, PageError> {
-        let ((chrome, mut desk), asked) = (OperatorLayout::new(visit, "payouts", uri)?, ListQuery::of(uri));
+        let ((chrome, desk), asked) = (OperatorLayout::new(visit, "payouts", uri)?, ListQuery::of(uri));
         let policy: PayoutPolicyView = visit.api.get(POLICY).json().await?;
         let mut own = Vec::new();
         for id in &policy.own_sellers {
             own.extend(visit.api.get(format!("/api/operator/users/{id}")).uncounted().json::<User>().await?.email);
         }
-        let mut seller = String::new();
-        if !asked.q.is_empty() {
-            match account_at(visit, &asked.q).await {
-                Ok(id) => seller = id,
-                Err(error) => desk.alert = error.message().into(),
-            }
-        }
-        let filter =
-            query(&[("limit", ROWS), ("cursor", &asked.cursor), ("state", &asked.status), ("sellerId", &seller)]);
+        let (q, status) = (asked.q.trim(), asked.status.as_str());
+        let filter = query(&[("limit", ROWS), ("cursor", &asked.cursor), ("state", status), ("part", q)]);
         let listed = visit.api.get(format!("/api/operator/balances{filter}")).send().await?;
+        let list_at = |cursor: &str| query(&[("q", q), ("status", status), ("cursor", cursor)]);
         let saved = [
             ("enabled", if policy.enabled { "yes" } else { "" }),
             ("trustsSellers", if policy.refunds_need_cover == Some(false) { "yes" } else { "" }),
@@ -96,9 +92,8 @@ impl PayoutsPage {
             uncovered: visit.api.get("/api/operator/balances?state=uncovered&limit=20").json().await?,
             unknown: visit.api.get("/api/operator/unknown-transfers").json().await?,
             balances: listed.json()?,
-            next: listed
-                .next_cursor()
-                .map(|cursor| format!("{PAGE}{}", query(&[("status", &asked.status), ("cursor", &cursor)]))),
+            next: listed.next_cursor().map(|cursor| format!("{PAGE}{}", list_at(&cursor))),
+            list_query: list_at(&asked.cursor),
             asked,
             sent: FormState::default(),
             key: fresh_key(),

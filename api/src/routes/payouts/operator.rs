@@ -3,6 +3,8 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
+use holdfast_intake::email;
+use holdfast_intake::text::nfc;
 use holdfast_ledger::command::{ApprovalFields, Command, MoneyAction};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::{PAGE_ROWS_MAX, PAYOUT_MINOR_MAX, REASON_CHARS_MAX};
@@ -49,6 +51,9 @@ pub struct BalancesQuery {
     /// Only those of one seller, in any state.
     #[param(value_type = Option<EntityId>)]
     seller_id: Option<UserId>,
+    /// Only those whose seller's email address contains this, in any case. A page may then be short or empty, and still
+    /// have a next one.
+    part: Option<String>,
 }
 
 /// `GET /api/operator/balances`: returns the sellers' balances.
@@ -71,17 +76,22 @@ pub async fn all_balances(
         (_, Some(BalanceState::Uncovered)) => BalanceFilter::Uncovered,
         (None, None) => BalanceFilter::All,
     };
+    let part = nfc(wanted.part.as_deref().unwrap_or_default().trim()).to_lowercase();
+    let has_part = |address: &str| [address, &email::shown(address)].iter().any(|it| it.to_lowercase().contains(&part));
     let read = |state: &Ledger, after: Option<&Cursor>, limit| {
         let (page, mut rows) = (query::balances(state, filter, after, limit)?, Vec::new());
         for row in &page.rows {
             let email = query::personal(state, row.key.seller)?.map(|personal| personal.email);
             let email = email.or_else(|| row.balance.tagged.payee.clone());
+            if !part.is_empty() && !email.as_deref().is_some_and(has_part) {
+                continue;
+            }
             let account = Some(PayoutAccountStatus::of(&state.payout_account(row.key.provider, row.key.seller)?));
             rows.push(BalanceView { seller_id: Some(row.key.seller), email, account, ..BalanceView::new(row) });
         }
         Ok(query::Page { rows, next: page.next })
     };
-    Ok(listing.respond(&listing.read(&app, read).await?, |row| row))
+    Ok(listing.respond(&listing.search(&app, read).await?, |row| row))
 }
 
 /// `GET /api/operator/balance-totals`: returns the sums of all sellers' balances.
