@@ -204,3 +204,37 @@ async fn the_overview_names_rejected_tokens_until_a_payment_succeeds() {
     world.as_system(Command::RecordAuthorized { payment, fence }).await;
     operator.get("/operator").await.is(200).has("All is well");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_only_administrator_reads_why_they_stay() {
+    let world = World::fresh().await;
+    let (mut api, operator) = operator_of(&world).await;
+    let id = api.user_id().await;
+    let page = format!("/operator/users/{id}");
+    operator.submit(&page, &format!("{page}/ban"), &[]).await.is(409).has("last administrator");
+    let demoted = api.put(&format!("/api{page}/roles"), json!({"roles": ["seller"]})).await;
+    rejected(&demoted, 409, "last_administrator", None);
+    let erased = api.send("DELETE", "/api/users/me", Some(json!({ "password": PASSWORD }))).await;
+    rejected(&erased, 409, "last_administrator", None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_audit_log_shows_roles_approvals_and_amounts() {
+    let world = World::fresh().await;
+    let (mut api, operator) = operator_of(&world).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
+    let order = buyer.order(&ticket).await;
+    holdfast_testkit::refunds::capture(&mut buyer, &order).await;
+    for amount in [1.25, 2.5] {
+        api.post(&format!("/api/operator/orders/{order}/refund"), json!({ "amount": amount })).await.is(202);
+    }
+    let user = format!("/api/operator/users/{}", buyer.user_id().await);
+    for rights in [json!({"approved": true, "showsMax": 7}), json!({"approved": false, "showsMax": null})] {
+        api.put(&format!("{user}/organiser"), rights).await.is(200);
+    }
+    api.put(&format!("{user}/roles"), json!({"roles": []})).await.is(200);
+    let mut log = operator.get("/operator/audit").await.is(200);
+    for value in ["$1.25", "$2.50", "Approved, limit of events: 7", "Not approved", "Buyer"] {
+        log = log.has(&format!(": <strong>{value}</strong>"));
+    }
+}

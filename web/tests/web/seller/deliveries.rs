@@ -101,3 +101,24 @@ async fn the_pause_after_a_restore_lists_the_overdue_tickets() {
     let user = seller.get("/api/users/currentuser").await.body;
     operator.get("/operator/payouts").await.has(&order).has(user["currentUser"]["email"].as_str().unwrap());
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_buyer_and_the_operator_learn_that_a_banned_seller_sends_nothing() {
+    let (operator, mut seller) = (Browser::operator().await, Client::new().await);
+    let (ticket, buyer, order) = sold(&mut seller, listing("7", "seller")).await;
+    let (_, _, other) = sold(&mut Client::new().await, listing("8", "seller")).await;
+    let (page, account) =
+        (format!("/orders/{order}"), format!("/operator/users/{}", ticket["userId"].as_str().unwrap()));
+    operator.get("/operator").await.has("Nothing waits for a decision");
+
+    operator.submit(&account, &format!("{account}/ban"), &[]).await.is(303);
+    buyer.get(&page).await.has("do not count on this ticket").has_not("The seller sends it");
+    operator.get("/operator").await.has("/operator/payouts#stranded");
+    operator.get("/operator/payouts").await.has("id=\"stranded\"").has(&order).has_not(&other);
+
+    operator.submit(&account, &format!("{account}/unban"), &[]).await.is(303);
+    buyer.get(&page).await.has("The seller sends it");
+    operator.submit(&account, &format!("{account}/ban"), &[]).await.is(303);
+    World::shared().await.refund(&order).await;
+    operator.get("/operator").await.has_not("#stranded");
+}

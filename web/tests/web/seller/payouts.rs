@@ -1,6 +1,8 @@
 //! A private sale, from its form to its payout or refund.
 
-use holdfast_testkit::client::nobody;
+use holdfast_testkit::client::{Client, nobody};
+use holdfast_testkit::refunds::capture;
+use holdfast_testkit::shows::each;
 use holdfast_testkit::world::World;
 use serde_json::json;
 
@@ -71,4 +73,40 @@ async fn a_sent_ticket_is_listed_again_with_the_corrected_address() {
     seller.get("/sell/sales").await.has("gus@example.com").has("send it again").has_not("the buyer is refunded");
     seller.submit("/sell/sales", "/sell/sales/sent", &[]).await.is(303);
     seller.get("/sell/sales").await.has_not("gus@example.com");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_rejected_payout_returns_to_its_search_by_a_part_of_an_address() {
+    let mut api = Client::operator().await;
+    api.put("/api/operator/payout-policy", json!({"enabled": true, "feePercent": "0", "delayDays": 0})).await.is(200);
+    for _ in 0..2 {
+        private_sale("code", "admits only").await;
+    }
+    let balances = api.get("/api/operator/balances").await.is(200).body;
+    let [other, wanted] = [0, 1].map(|at| balances[at]["email"].as_str().unwrap());
+    let query = format!("?q={}", wanted[1..wanted.len() - 1].to_uppercase().replace('+', "%2B").replace('@', "%40"));
+    let (operator, page) = (Browser::operator().await, format!("/operator/payouts{query}"));
+    operator.get(&page).await.is(200).has(wanted).has_not(other);
+    let payout = [("do", "record"), ("price", "91.50"), ("text", "Bank 17")];
+    let again = operator.submit(&page, &format!("/operator/payouts/pay{query}"), &payout).await.is(409);
+    again.has("value=\"91.50\"").has("value=\"Bank 17\"").has_not(other);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_row_of_the_statement_names_the_events_of_its_own_tickets() {
+    let (mut operator, mut seller, mut buyer) = (Client::operator().await, Client::new().await, Client::new().await);
+    let policy = json!({"enabled": true, "feePercent": "5", "delayDays": 0});
+    operator.put("/api/operator/payout-policy", policy).await.is(200);
+    let mut ids = Vec::new();
+    for title in ["Friday", "Saturday"] {
+        ids.push(seller.post("/api/tickets", json!({"title": title, "price": 20})).await.is(201).id());
+    }
+    let tickets = json!({"tickets": [{"ticketId": ids[0]}, {"ticketId": ids[1]}]});
+    let order = buyer.post("/api/orders", tickets).await.is(201).id();
+    capture(&mut buyer, &order).await;
+    tokio::time::sleep(std::time::Duration::from_secs(5)).await;
+    seller.post(&format!("/api/sales/orders/{order}/refund"), json!({"ticketIds": [ids[1]]})).await.is(202);
+    let rows = seller.until("/api/sales/statement", |rows| rows.body[3].is_object()).await.body;
+    assert_eq!(each(&rows, "kind"), ["fee", "refund", "fee", "sale"]);
+    assert_eq!(each(&rows, "event"), ["Saturday", "Saturday", "Friday; Saturday", "Friday; Saturday"]);
 }
