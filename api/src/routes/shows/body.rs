@@ -89,7 +89,7 @@ pub struct ShowBody<'a> {
     #[schema(value_type = Option<String>)]
     time_zone: Raw<'a>,
     /// A new start shifts `doorsAt`, `endsAt`, `saleEndsAt`, `refundsEndAt` and `transfersEndAt` by the same amount, unless they
-    /// are sent too.
+    /// are sent too. Without `allDates`, the end moves by the venue's clocks, also if they change during the show.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
@@ -170,7 +170,7 @@ impl ShowBody<'_> {
             errors.require(raw, field, "A new show needs this field");
         }
         let currency = errors.require(self.currency(), "currency", "Currency must be an ISO 4217 code such as USD");
-        let mut date = self.applied_to_date(DateDetails::default(), false, &mut errors);
+        let mut date = self.applied_to_date(DateDetails::default(), false, false, &mut errors);
         let end_ms = end_of_festival(&date.details, &date.extras);
         date.details.sale_ends_ms = date.details.sale_ends_ms.or(end_ms);
         date.details.transfers_end_ms = date.details.transfers_end_ms.or(end_ms);
@@ -193,7 +193,7 @@ impl ShowBody<'_> {
         }
         let saved = DateDetails { details: show.details.clone(), extras: show.extras.clone(), production: None };
         let is_correction = errors.flag(self.is_correction, "isCorrection");
-        let mut date = self.applied_to_date(saved, is_correction, &mut errors);
+        let mut date = self.applied_to_date(saved, is_correction, all_dates, &mut errors);
         let old_end_ms = end_of_festival(&show.details, &show.extras);
         let end_ms = end_of_festival(&date.details, &date.extras);
         for (sent, saved_ms, ms) in [
@@ -234,7 +234,13 @@ impl ShowBody<'_> {
         errors.settle(Some((ShowChange { date, is_other_event, terms: None }, tagged)))
     }
 
-    fn applied_to_date(&self, saved: DateDetails, is_correction: bool, errors: &mut FieldErrors) -> DateDetails {
+    fn applied_to_date(
+        &self,
+        saved: DateDetails,
+        is_correction: bool,
+        all_dates: bool,
+        errors: &mut FieldErrors,
+    ) -> DateDetails {
         let DateDetails { details: was, mut extras, .. } = saved;
         let details = self.applied(was.clone(), errors);
         let is_left = |was: &str, new: &str| !is_correction && !was.is_empty() && normalised(was) != normalised(new);
@@ -244,8 +250,10 @@ impl ShowBody<'_> {
             errors.check_length(&extras.address, "address", TEXT_CHARS_MAX);
         }
         let zone = details.zone.as_deref().and_then(|name| Zone::read(name).ok());
+        // The other dates would take the hour that a change of the clocks adds to this one.
+        let clocks = zone.clone().filter(|_| !all_dates && details.zone == was.zone).unwrap_or_else(Zone::utc);
         extras.ends_ms = match self.ends_at {
-            None => extras.ends_ms.map(|ms| (ms + details.starts_ms).saturating_sub(was.starts_ms)),
+            None => extras.ends_ms.map(|ms| clocks.moved(ms, was.starts_ms, details.starts_ms)),
             raw => errors.time_ms(filled(raw), "endsAt", zone.as_ref()),
         };
         extras.day_break_ms = extras.ends_ms.map_or(0, |_| day_break_ms(&details));

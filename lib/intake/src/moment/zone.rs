@@ -191,6 +191,18 @@ impl Zone {
         u64::try_from(other.0.to_timestamp(clock).ok()?.as_millisecond()).ok()
     }
 
+    /// Returns the time that is as far from `to_ms` as `ms` is from `from_ms`, by this zone's clocks. They may change in
+    /// between. The result stays on its side of `to_ms`.
+    pub fn moved(&self, ms: u64, from_ms: u64, to_ms: u64) -> u64 {
+        let utc = Zone::utc();
+        let by_clock = || {
+            let [time, from, to] = [ms, from_ms, to_ms].map(|ms| self.same_clock_in(&utc, ms));
+            utc.same_clock_in(self, (time? + to?).checked_sub(from?)?)
+        };
+        let is_right = |moved: &u64| from_ms != to_ms && moved.cmp(&to_ms) == ms.cmp(&from_ms);
+        by_clock().filter(is_right).unwrap_or((ms + to_ms).saturating_sub(from_ms))
+    }
+
     pub(super) fn zone(&self) -> &TimeZone {
         &self.0
     }
