@@ -3,6 +3,7 @@
 //   form[data-keeps=SHOW]   the checkout
 //     [data-question=ID]    the field of an answer. A new order has other tickets, so those of one question count in turn.
 //     [name=email]          a guest's address, which is kept like an answer
+//     .line                 a line of tickets in the steps of a new event, whose fields are kept in the same way
 
 const ANSWERS = "answers";
 
@@ -12,7 +13,7 @@ const ANSWERS = "answers";
  */
 function answerFields() {
   const form = document.querySelector("form[data-keeps]");
-  const fields = /** @type {HTMLInputElement[]} */ ([...(form?.querySelectorAll("[data-question], [name=email]") ?? [])]);
+  const fields = /** @type {HTMLInputElement[]} */ ([...(form?.querySelectorAll("[data-question], [name=email], .line :is(input, select)") ?? [])]);
   return fields.map((field) => {
     const turn = fields.filter((other) => other.dataset.question === field.dataset.question).indexOf(field);
     return [`${form?.getAttribute("data-keeps")} ${field.dataset.question ?? field.name} ${turn}`, field];

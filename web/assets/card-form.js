@@ -1,5 +1,6 @@
 // The payment provider's own form. What the buyer types goes from its frame to the provider, and our form sends the token that comes back.
 
+import { revealError } from "./errors.js";
 import { t } from "./texts.js";
 
 /** The languages of Stripe's form: https://docs.stripe.com/js/appendix/supported_locales */
@@ -22,9 +23,11 @@ export function cardForm(form) {
   const token = /** @type {HTMLInputElement} */ (form.querySelector("input[name=token]"));
   /** @param {string} message */
   const tell = (message) => {
+    const isSent = form.hasAttribute("aria-busy");
     form.removeAttribute("aria-busy");
     const wrong = /** @type {HTMLElement} */ (form.querySelector("#card-error"));
     Object.assign(wrong, { textContent: message, hidden: false });
+    if (isSent) revealError(form);
   };
   /** @type {any} */
   const { Stripe } = window;

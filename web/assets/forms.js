@@ -1,6 +1,7 @@
 // Forms: progress while one is sent, never twice at once, and answers that leave the rest of the page as it is.
 
 import { say } from "./clocks.js";
+import { revealError } from "./errors.js";
 import { followBank, isAway, keepDone, lacksScript, leadsAway, load, refresh, show } from "./live.js";
 import { t } from "./texts.js";
 
@@ -44,6 +45,7 @@ function showUnsent(form, page) {
   const note = form.querySelector("[data-unsent]") ?? form.appendChild(document.createElement("p"));
   for (const [name, value] of [["class", "error"], ["role", "alert"], ["data-unsent", ""]]) note.setAttribute(name, value);
   note.textContent = words.join(". ") || t("order-no-answer-came-what");
+  revealError(form);
 }
 
 /**
@@ -101,9 +103,8 @@ export async function send(event) {
   if (question) return showQuestion(question);
   keepDone(found.answer.url);
   show(found.page, form.getAttribute("action") ?? "");
-  const alert = document.querySelector("#main [role=alert]:not([hidden])");
-  alert?.scrollIntoView({ block: "center" });
-  if (alert?.textContent) say(alert.textContent.trim());
+  const error = revealError();
+  if (error?.textContent) say(error.textContent.trim());
 }
 
 /**

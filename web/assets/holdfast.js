@@ -20,18 +20,21 @@
 //   form[data-card]         the provider's card form: the publishable key, with data-amount and data-currency. It has a hidden field
 //                           `token`, a place for the provider's frame [data-card-field], and one for errors #card-error.
 //   form#order              the choice of tickets, with the format of its sums in data-money; `picker.js` lists its marks
-//   form[data-keeps]        the checkout, whose answers `answers.js` keeps
+//   form[data-keeps]        a form whose input `answers.js` keeps
 //   [data-left]             a countdown of so many seconds; with data-says, it is spoken
 //   time[data-show]         a time in the visitor's zone, in the form `clock`, `day`, `full` or `venue`
 //   input[data-price]       a price that is read while it is typed; beside it the fields `currency` and `said`, and [data-words]
 //   [data-print], [data-copy=ID]  buttons that work with a script only, and are hidden without one
 //   #main[data-answer]      content that answers a form, and that the page's address does not have
+//   .error, [role=alert]    an error: the first one in the answer to a form is brought into view
 //   [data-waits]            the page of an outage: it is asked for again until there is another
 //   #pause, #waits          says that the service is away, and the words for it
 
 import { keepAnswers, restoreAnswers } from "./answers.js";
 import { cardForm } from "./card-form.js";
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
+import { followDraft } from "./draft.js";
+import { revealError } from "./errors.js";
 import { copyBuyerName, sayPrice, send, tickAddOns } from "./forms.js";
 import { keepLive, wait, wake } from "./live.js";
 import { describeChoice } from "./picker.js";
@@ -83,8 +86,10 @@ document.addEventListener("input", tickAddOns);
 document.addEventListener("input", copyBuyerName);
 document.addEventListener("input", keepAnswers);
 document.addEventListener("shown", dress);
+addEventListener("pageshow", followDraft);
 startSeats();
 dress();
+if (document.querySelector("#main[data-answer]")) revealError();
 let tickedMs = Date.now();
 setInterval(() => {
   if (Date.now() - tickedMs > ASLEEP_MS) wake();

@@ -55,6 +55,9 @@ impl PageError {
         let mut field_errors: Vec<FieldError> = serde_json::from_value(errors).unwrap_or_default();
         for error in &mut field_errors {
             error.message = translated(&error.code, &error.field, &error.message).into();
+            if error.message == "Invalid value" && !error.field.is_empty() {
+                error.message = format!("Invalid value for “{}”", words_of(&error.field));
+            }
         }
         let request_id = members.get("requestId").and_then(Value::as_str).unwrap_or_default().to_string();
         let error = PageError { status, field_errors, retry_after_s, request_id, members };
@@ -215,6 +218,13 @@ impl IntoResponse for PageError {
         response.extensions_mut().insert(self);
         response
     }
+}
+
+/// Returns a field of the API in words: `days to pay` for `bankTransfer.daysToPay`.
+fn words_of(field: &str) -> String {
+    let name = field.rsplit('.').next().unwrap_or(field);
+    let letters = name.chars().take_while(|letter| *letter != '[');
+    letters.flat_map(|it| it.is_uppercase().then_some(' ').into_iter().chain(it.to_lowercase())).collect()
 }
 
 /// Returns an English message of the API in the page's language, by its code and its field. An English page keeps it,

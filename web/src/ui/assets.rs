@@ -35,6 +35,8 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
     include_str!("../../assets/answers.js"),
+    include_str!("../../assets/draft.js"),
+    include_str!("../../assets/errors.js"),
     include_str!("../../assets/forms.js"),
     include_str!("../../assets/card-form.js"),
     include_str!("../../assets/seats.js"),
