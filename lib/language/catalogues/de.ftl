@@ -16,6 +16,9 @@ order-number = Bestellung { $number }
 free = Kostenlos
 page-lowest-to-highest = { $lowest } bis { $highest }
 page-price-must-greater-than = Der Preis muss größer als 0 sein
+page-changed-meanwhile = Jemand hat ein Feld geändert, das auch Sie bearbeitet haben. Noch ist nichts gespeichert: Prüfen Sie die markierten Felder und speichern Sie erneut.
+page-changed-meanwhile-to = Inzwischen geändert in „{ $value }“. Speichern Sie erneut, um das zu ersetzen.
+page-emptied-meanwhile = Inzwischen geleert. Speichern Sie erneut, um Ihre Angabe zu behalten.
 page-your-turn-name = Sie sind dran: { $name }
 page-you-hold-name = Für Sie reserviert: { $name }
 page-number-in-line = Nummer { $position } in der Warteschlange für { $name }
@@ -1670,6 +1673,7 @@ refusal-ticket_required = Ein Extra gibt es nur mit einem Ticket für diese Vera
 refusal-other_gate = Das ist ein Extra, das keinen Einlass zur Veranstaltung gewährt. Scannen Sie es an einem Eingang für seine Kategorie.
 refusal-verified_account_required = Für diese Veranstaltung brauchen Sie ein Konto mit bestätigter E-Mail-Adresse.
 refusal-ticket_changed = Es wurde nichts abgebucht. Prüfen Sie die Änderung und bezahlen Sie nur, wenn Sie einverstanden sind.
+refusal-version_mismatch = Jemand hat dies im selben Moment geändert. Noch ist nichts gespeichert: Speichern Sie erneut.
 refusal-version_too_low = Das geht noch nicht: Ein Betreiber muss zuerst die Version des Clusters anheben.
 
 ## Errors, by the API's code and field. English pages show the API's own message instead

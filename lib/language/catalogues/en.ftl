@@ -17,6 +17,9 @@ order-number = Order { $number }
 free = Free
 page-lowest-to-highest = { $lowest } to { $highest }
 page-price-must-greater-than = Price must be greater than 0
+page-changed-meanwhile = Somebody has changed a field that you have edited too. Nothing is saved yet: check the marked fields, and save again.
+page-changed-meanwhile-to = Changed meanwhile to “{ $value }”. Save again to replace that.
+page-emptied-meanwhile = Emptied meanwhile. Save again to keep your value.
 page-your-turn-name = Your turn: { $name }
 page-you-hold-name = You hold { $name }
 page-number-in-line = Number { $position } in line for { $name }
@@ -1663,6 +1666,7 @@ refusal-ticket_required = An add-on is sold only with a ticket for this event. C
 refusal-other_gate = This is an add-on, which admits nobody to the event. Scan it at a gate for its category.
 refusal-verified_account_required = This event needs an account with a confirmed email address.
 refusal-ticket_changed = Nothing was charged. Check what has changed, and pay only if you still want it.
+refusal-version_mismatch = Somebody has changed this at the same moment. Nothing is saved yet: save again.
 refusal-version_too_low = This cannot be done yet: an operator has to raise the cluster’s version first.
 
 ## Errors, by the API's code and field. English pages show the API's own message instead

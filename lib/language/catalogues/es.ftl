@@ -16,6 +16,9 @@ order-number = Pedido { $number }
 free = Gratis
 page-lowest-to-highest = de { $lowest } a { $highest }
 page-price-must-greater-than = El precio debe ser mayor que 0
+page-changed-meanwhile = Alguien ha cambiado un campo que tú también has editado. Aún no se ha guardado nada: revisa los campos marcados y guarda de nuevo.
+page-changed-meanwhile-to = Entretanto se ha cambiado a «{ $value }». Guarda de nuevo para sustituirlo.
+page-emptied-meanwhile = Entretanto se ha vaciado. Guarda de nuevo para conservar tu valor.
 page-your-turn-name = Tu turno: { $name }
 page-you-hold-name = Has reservado { $name }
 page-number-in-line = Número { $position } en la cola para { $name }
@@ -1674,6 +1677,7 @@ refusal-ticket_required = Un extra solo se vende con una entrada para este event
 refusal-other_gate = Es un extra, que no da acceso al evento. Escanéalo en una puerta para su categoría.
 refusal-verified_account_required = Este evento requiere una cuenta con el correo confirmado.
 refusal-ticket_changed = No se ha cobrado nada. Revisa el cambio y paga solo si aún te interesa.
+refusal-version_mismatch = Alguien ha cambiado esto en el mismo momento. Aún no se ha guardado nada: guarda de nuevo.
 refusal-version_too_low = Aún no es posible: un operador debe subir antes la versión del clúster.
 
 ## Errors, by the API's code and field. English pages show the API's own message instead

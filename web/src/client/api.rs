@@ -124,7 +124,7 @@ pub struct ApiCall<'a> {
     body: Bytes,
     content_type: &'static str,
     key: Option<&'a str>,
-    /// The version that the visitor saw.
+    /// The version that the page has read.
     version: Option<u64>,
     /// Whether it counts towards the visitor's rate limit.
     is_counted: bool,
@@ -309,8 +309,8 @@ impl<'a> ApiCall<'a> {
     }
 
     /// Sets `If-Match`, so that the request is rejected if the entity has changed since this version.
-    pub fn matching(mut self, version: &str) -> ApiCall<'a> {
-        self.version = version.parse().ok();
+    pub fn matching(mut self, version: u64) -> ApiCall<'a> {
+        self.version = Some(version);
         self
     }
 

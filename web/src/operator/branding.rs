@@ -11,7 +11,7 @@ use crate::client::error::PageError;
 use crate::ui::brand::Brand;
 use crate::ui::cache::Cached;
 use crate::ui::chrome::{Chrome, ok, page};
-use crate::ui::form::{Form, FormState};
+use crate::ui::form::{FILE, Form, FormState};
 use crate::ui::upload::{PictureForm, picked};
 use crate::ui::visit::Visit;
 
@@ -60,8 +60,9 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 
 /// `POST /operator/branding/save`
 pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    let edits = form.without(&[FILE]).edits(&BrandingPage::read(&visit, &uri).await?.form_state);
     let saved = async {
+        edits.check()?;
         if let Some(logo) = picked(&form) {
             visit.api.put_file(format!("{PATH}/logo"), logo).send().await?;
         }
@@ -71,14 +72,14 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
             "name": given("name"), "colour": given("colour"), "languages": languages,
             "legalNoticeUrl": given("legalNoticeUrl"),
         });
-        visit.api.put(PATH, body).send().await
+        visit.api.put(PATH, edits.of_body(body)).send().await
     };
     let saved = saved.await;
     visit.pages.cache::<Cached<Brand>>().expire().await;
     match saved {
         Ok(_) => done("/operator/branding", "saved"),
         Err(error) if error.is_correctable() => {
-            let form_state = form.only(&["name", "colour", "languages", "legalNoticeUrl"]).refused(&error);
+            let form_state = edits.form.refused(&error);
             page(error.status, &BrandingPage { form_state, ..BrandingPage::read(&visit, &uri).await? })
         }
         Err(error) => Err(error),

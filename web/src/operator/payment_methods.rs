@@ -30,7 +30,8 @@ impl MethodsPage {
         let (chrome, desk) = OperatorLayout::new(visit, "payment-methods", uri)?;
         let saved: PaymentMethodsView = visit.api.get(PATH).json().await?;
         let days = saved.days_ahead_max.map(|days| days.to_string()).unwrap_or_default();
-        let values = saved.methods.iter().map(|name| (METHOD, name.as_str())).chain([(DAYS, days.as_str())]);
+        let chosen = saved.methods.iter().map(String::as_str).filter(|name| *name != PaymentMethod::Card.name());
+        let values = chosen.map(|name| (METHOD, name)).chain([(DAYS, days.as_str()), (METHOD, "")]);
         Ok(MethodsPage { chrome, desk, form_state: FormState::of(&values.collect::<Vec<_>>()) })
     }
 
@@ -48,19 +49,22 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 
 /// `POST /operator/payment-methods/save`
 pub async fn save(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
-    let form_state = form.form_state();
+    let shown = MethodsPage::read(&visit, &uri).await?;
+    let (edits, form_state) = (form.edits(&shown.form_state), form.form_state());
     let methods: Vec<&str> = [PaymentMethod::Card.name()].into_iter().chain(form_state.all(METHOD)).collect();
     let days = match form.get(DAYS) {
         "" => Value::Null,
         days => days.parse::<u32>().map_or_else(|_| json!(days), Value::from),
     };
-    match visit.api.put(PATH, json!({ "methods": methods, DAYS: days })).send().await {
+    let mut body = edits.of_body(json!({ DAYS: days }));
+    if edits.has(METHOD) {
+        body["methods"] = json!(methods);
+    }
+    match edits.send(visit.api.put(PATH, body)).await {
         Ok(_) => done("/operator/payment-methods", "saved"),
-        Err(error) if error.is_correctable() => page(
-            error.status,
-            &MethodsPage { form_state: form.refused(&error), ..MethodsPage::read(&visit, &uri).await? },
-        ),
+        Err(error) if error.is_correctable() => {
+            page(error.status, &MethodsPage { form_state: edits.form.refused(&error), ..shown })
+        }
         Err(error) => Err(error),
     }
 }

@@ -136,11 +136,12 @@ async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 
 /// `POST /operator/payouts/policy`
 async fn set_policy(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    let shown = PayoutsPage::read(&visit, &uri).await?;
+    let edits = form.edits(&shown.form_state);
     let save = async {
         let mut own = Vec::new();
         for address in
-            form.get("ownSellers").split([',', ';', ' ']).filter(|it| !it.is_empty()).take(OWN_SELLERS_MAX + 1)
+            edits.form.get("ownSellers").split([',', ';', ' ']).filter(|it| !it.is_empty()).take(OWN_SELLERS_MAX + 1)
         {
             let missing = |error: PageError| {
                 PageError::field("ownSellers", "invalid", &format!("{address}: {}", error.message()))
@@ -148,17 +149,17 @@ async fn set_policy(visit: Visit, uri: Uri, form: Form) -> Result<Response, Page
             own.push(account_at(&visit, address).await.map_err(missing)?);
         }
         let (enabled, fee, days) = (form.get("enabled") == "yes", form.get("feePercent"), form.get("delayDays"));
-        let policy = json!({
-            "enabled": enabled, "feePercent": fee, "delayDays": days, "ownSellers": own,
-            "refundsNeedCover": form.get("trustsSellers") != "yes",
-        });
-        visit.api.put(POLICY, policy).send().await
+        let mut policy =
+            edits.of_body(json!({ "enabled": enabled, "feePercent": fee, "delayDays": days, "ownSellers": own }));
+        if edits.has("trustsSellers") {
+            policy["refundsNeedCover"] = json!(form.get("trustsSellers") != "yes");
+        }
+        edits.send(visit.api.put(POLICY, policy)).await
     };
     match save.await {
-        Err(error) if error.is_correctable() => page(
-            error.status,
-            &PayoutsPage { form_state: form.refused(&error), ..PayoutsPage::read(&visit, &uri).await? },
-        ),
+        Err(error) if error.is_correctable() => {
+            page(error.status, &PayoutsPage { form_state: edits.form.refused(&error), ..shown })
+        }
         saved => saved.and(done(PAGE, "saved")),
     }
 }
@@ -214,7 +215,11 @@ fn payment(form: &Form) -> Result<(&'static str, Value, &'static str), PageError
         "debit" => ("adjustments", "-", "reason", "saved"),
         _ => ("payouts", "", "reference", "payout"),
     };
-    body["amount"] = json!(format!("{sign}{}", price::typed(form, form.get("currency"))?.plain()));
+    let amount = price::amount(form, "price", form.get("currency").parse().map_err(|_| PageError::no_page())?)?;
+    if amount.minor == 0 {
+        return Err(PageError::field("price", "invalid", "Enter an amount above 0"));
+    }
+    body["amount"] = json!(format!("{sign}{}", amount.plain()));
     body[text] = json!(form.get("text"));
     Ok((route, body, notice))
 }

@@ -74,9 +74,8 @@ async fn settled(visit: &Visit, uri: &Uri, form: &Form, what: Result<&str, PageE
 /// `POST /operator/sellers/policy`
 pub async fn set_policy(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let mut policy: Value = visit.api.get(POLICY).json().await?;
-    policy["sellers"] = json!(if form.get("policy") == "approved" { "approved" } else { "anybody" });
-    policy["approvalRequired"] = json!(form.get("policy") == "events");
+    let sellers = if form.get("policy") == "approved" { "approved" } else { "anybody" };
+    let policy = json!({ "sellers": sellers, "approvalRequired": form.get("policy") == "events" });
     let saved = visit.api.put(POLICY, policy).send().await;
     visit.pages.cache::<Cached<Brand>>().expire().await;
     settled(&visit, &uri, &form, saved.map(|_| "saved")).await
@@ -104,9 +103,7 @@ async fn set_approval(visit: &Visit, form: &Form) -> Result<&'static str, PageEr
         (id, _) => (id.to_string(), true),
     };
     let path = format!("/api/operator/users/{}/organiser", encoded(&id));
-    let mut organiser: Value = visit.api.get(path.as_str()).json().await?;
-    organiser["approved"] = json!(approved);
-    visit.api.put(path, organiser).send().await?;
+    visit.api.put(path, json!({ "approved": approved })).send().await?;
     Ok(if approved { "approved" } else { "unapproved" })
 }
 

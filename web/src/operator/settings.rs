@@ -48,14 +48,14 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 
 /// `POST /operator/settings/save`
 pub async fn save(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    let shown = SettingsPage::read(&visit, &uri).await?;
+    let edits = form.edits(&shown.form_state);
     let mut body: Value = FIELDS.iter().map(|name| (*name, form.get(name))).collect();
     body["corsOrigins"] = json!([form.get("corsOrigins")]);
-    match visit.api.put(PATH, body).send().await {
+    match edits.send(visit.api.put(PATH, edits.of_body(body))).await {
         Ok(_) => done("/operator/settings", "saved"),
         Err(error) if error.is_correctable() => {
-            let form_state = form.only(&FIELDS).refused(&error);
-            page(error.status, &SettingsPage { form_state, ..SettingsPage::read(&visit, &uri).await? })
+            page(error.status, &SettingsPage { form_state: edits.form.refused(&error), ..shown })
         }
         Err(error) => Err(error),
     }

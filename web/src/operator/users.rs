@@ -81,14 +81,16 @@ struct UserPage {
     desk: OperatorLayout,
     user: User,
     roles: &'static [(&'static str, &'static str)],
+    roles_form: FormState,
     /// The form for the address.
     form_state: FormState,
 }
 
 async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<UserPage, PageError> {
     let (chrome, desk) = OperatorLayout::new(visit, "users", uri)?;
-    let user = visit.api.get(format!("/api/operator/users/{}", encoded(id))).json().await?;
-    Ok(UserPage { chrome, desk, user, roles: &ROLES, form_state: FormState::default() })
+    let user: User = visit.api.get(format!("/api/operator/users/{}", encoded(id))).json().await?;
+    let roles_form = FormState::of(&ROLES.map(|(role, _)| (role, if user.has(role) { "on" } else { "" })));
+    Ok(UserPage { chrome, desk, user, roles: &ROLES, roles_form, form_state: FormState::default() })
 }
 
 /// `GET /operator/users/{id}`
@@ -112,15 +114,14 @@ pub async fn unban(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> R
 
 /// `POST /operator/users/{id}/roles`
 pub async fn roles(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    let mut shown = found(&visit, &id, &uri).await?;
+    let form = form.edits(&shown.roles_form).form;
     let chosen: Vec<&str> = ROLES.iter().map(|(role, _)| *role).filter(|role| !form.get(role).is_empty()).collect();
     let path = format!("/api/operator/users/{}/roles", encoded(&id));
-    match visit.api.put(path, json!({ "roles": chosen })).send().await {
+    match visit.api.put(path, json!({ "roles": chosen })).matching(shown.user.version).send().await {
         Err(error) if error.is_correctable() => {
-            let mut user = found(&visit, &id, &uri).await?;
-            user.desk.alert(&error);
-            user.user.roles = chosen.into_iter().map(Into::into).collect();
-            page(error.status, &user)
+            shown.desk.alert(&error);
+            page(error.status, &UserPage { roles_form: form.form_state(), ..shown })
         }
         response => settled(&visit, &id, &uri, response.map(|_| "roles")).await,
     }

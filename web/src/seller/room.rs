@@ -79,13 +79,15 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
 /// `POST /sell/shows/{id}/room/save`
 pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let shown = ManagePage::read(&visit, &id).await?;
-    let cut_off_ms = time_field::read(&form, CUT_OFF, shown.zone().as_ref(), shown.cut_off_ms());
+    let edits = form.edits(&shown.form_state);
+    let form = &edits.form;
+    let cut_off_ms = time_field::read(form, CUT_OFF, shown.zone().as_ref(), shown.cut_off_ms());
     let sent = async {
         let cut_off = cut_off_ms?.filter(|_| form.get("mode") == "account").and_then(moment::rfc3339);
-        visit.api.put(route(&id), json!({ "mode": form.get("mode"), CUT_OFF: cut_off })).send().await.map(drop)
+        edits.send(visit.api.put(route(&id), json!({ "mode": form.get("mode"), CUT_OFF: cut_off }))).await.map(drop)
     };
     let sent = sent.await;
-    shown.finish(&form, sent)
+    shown.finish(form, sent)
 }
 
 /// `POST /sell/shows/{id}/room/close`

@@ -50,13 +50,15 @@ impl AnswersPage {
         let questions = fields(visit.api.get(format!("/api{path}")).json().await?);
         let receipts = format!("/orders/{}/receipts", encoded(id));
         let is_printed = is_printed(visit, &receipts, &questions).await;
+        let saved: Vec<_> = questions.iter().map(|field| (field.name.as_str(), field.saved())).collect();
+        let form_state = FormState::of(&saved);
         Ok(AnswersPage {
             chrome,
             questions,
             receipts: is_printed.then_some(receipts),
             path,
             number: order_number(id),
-            form_state: FormState::default(),
+            form_state,
             alert: String::new(),
             notice: "",
         })
@@ -80,8 +82,12 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 /// `POST /orders/{id}/answers`
 pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let shown = AnswersPage::read(&visit, &id).await?;
+    let edits = form.edits(&shown.form_state);
+    let edited: Vec<&str> = shown.questions.iter().map(|it| it.name.as_str()).filter(|name| edits.has(name)).collect();
+    let edited = form.only(&edited);
     let saved = async {
-        let sent = Sent::read(&form)?;
+        edits.check()?;
+        let sent = Sent::read(&edited)?;
         let response = visit.api.put(format!("/api{}", shown.path), sent.answers.clone().into()).send().await;
         response.map_err(|error| sent.at_fields(error))
     };
@@ -89,7 +95,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         Ok(_) => Ok(go(&format!("{}?done=saved", shown.path))),
         Err(error) if error.is_correctable() => page(
             error.status,
-            &AnswersPage { alert: refusal_message(&error), form_state: form.refused(&error), ..shown },
+            &AnswersPage { alert: refusal_message(&error), form_state: edits.form.refused(&error), ..shown },
         ),
         Err(error) => Err(error),
     }

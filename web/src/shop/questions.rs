@@ -65,7 +65,7 @@ impl Field {
         options
     }
 
-    fn saved(&self) -> &str {
+    pub fn saved(&self) -> &str {
         match &self.asked.value {
             None => "",
             Some(AnswerValue::Tick(_)) => TICKED,

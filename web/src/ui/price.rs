@@ -28,6 +28,17 @@ pub fn typed(form: &Form, currency: &str) -> Result<Price, PageError> {
     Ok(price)
 }
 
+/// Reads an amount that is no price, such as a refund. It may be 0.
+pub fn amount(form: &Form, field: &str, currency: Currency) -> Result<Price, PageError> {
+    price::read(form.get(field), Expected::chosen(currency)).map_err(|unread| {
+        let message = match unread.message.as_str() {
+            price::NOT_ABOVE_ZERO => "Enter the amount without a minus sign".into(),
+            message => message.replace("is no price", "is no amount").replace("Price ", "The amount "),
+        };
+        PageError::field(field, unread.code, &message)
+    })
+}
+
 /// A price with its words on a page.
 #[derive(Default)]
 pub struct PriceText {

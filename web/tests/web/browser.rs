@@ -65,6 +65,63 @@ impl Page {
     }
 }
 
+/// A form with all the fields that a browser would send.
+#[derive(Clone)]
+pub struct WholeForm {
+    action: String,
+    fields: Vec<(String, String)>,
+}
+
+impl WholeForm {
+    /// Reads the first form of a page that has this field.
+    #[track_caller]
+    pub fn of(page: &Page, field: &str) -> WholeForm {
+        let text = |html: &str| {
+            let entities = [("&#34;", "\""), ("&#39;", "'"), ("&#60;", "<"), ("&#62;", ">"), ("&#38;", "&")];
+            entities.iter().fold(html.to_string(), |text, (entity, character)| text.replace(entity, character))
+        };
+        let attribute =
+            |tag: &str, name: &str| Some(text(tag.split_once(&format!(" {name}=\""))?.1.split('"').next()?));
+        let mut forms = page.html.split("<form").skip(1).filter_map(|rest| rest.split("</form>").next());
+        let form = forms.find(|form| form.contains(&format!(" name=\"{field}\"")));
+        let form = form.unwrap_or_else(|| panic!("no form with {field} in\n{}", page.html));
+        let (mut fields, mut is_first_option) = (Vec::<(String, String)>::new(), false);
+        for (tag, content) in form.split('<').filter_map(|part| part.split_once('>')) {
+            let (name, value) = (attribute(tag, "name").unwrap_or_default(), attribute(tag, "value"));
+            let is_box = tag.contains("type=\"checkbox\"") || tag.contains("type=\"radio\"");
+            match tag.split(' ').next() {
+                Some("input") if !is_box || tag.contains(" checked") => fields.push((name, value.unwrap_or_default())),
+                Some("textarea") => fields.push((name, text(content).replace('\n', "\r\n"))),
+                Some("select") => {
+                    fields.push((name, String::new()));
+                    is_first_option = true;
+                }
+                Some("option") if std::mem::take(&mut is_first_option) || tag.contains(" selected") => {
+                    fields.last_mut().unwrap().1 = value.unwrap_or_else(|| text(content));
+                }
+                _ => {}
+            }
+        }
+        WholeForm { action: attribute(form, "action").unwrap(), fields }
+    }
+
+    pub fn value(&self, field: &str) -> &str {
+        self.fields.iter().find(|(name, _)| name == field).map_or("", |(_, value)| value)
+    }
+
+    /// Sends the form with these fields changed.
+    pub async fn send(&self, browser: &Browser, typed: &[(&str, &str)]) -> Page {
+        let mut fields: Vec<_> = self.fields.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
+        for &(name, value) in typed {
+            match fields.iter().position(|(other, _)| *other == name) {
+                Some(at) => fields[at].1 = value,
+                None => fields.push((name, value)),
+            }
+        }
+        browser.post_once(&self.action, &fields).await
+    }
+}
+
 /// A browser without JavaScript: keeps cookies, follows nothing by itself.
 pub struct Browser {
     pub url: String,
@@ -161,6 +218,17 @@ impl Browser {
     /// Sends the form of `page` for `action` with the typed fields.
     pub async fn answer(&self, page: Page, action: &str, typed: &[(&str, &str)]) -> Page {
         self.post_once(action, &filled(&page.form(action), typed)).await
+    }
+
+    /// Opens a page, and returns its form that has this field.
+    pub async fn open(&self, page: &str, field: &str) -> WholeForm {
+        WholeForm::of(&self.get(page).await.is(200), field)
+    }
+
+    /// Submits like [`submit`](Browser::submit), and saves the form again when it asks whether a value is right.
+    pub async fn submit_and_confirm(&self, page: &str, fields: &[(&str, &str)]) -> Page {
+        let asked = self.submit(page, page, fields).await.is(400).has("If that is right, save again");
+        WholeForm::of(&asked, "asked").send(self, &[]).await
     }
 
     /// Picks a file in the import's form and sends it.

@@ -9,9 +9,7 @@ use axum::response::Response;
 use holdfast_api::model::bank_transfers::OwnBankAccountView;
 use holdfast_events::bank_reference::{orders_in, reference};
 use holdfast_intake::moment;
-use holdfast_intake::price::{self, Expected, Price};
 use holdfast_language::Locale;
-use holdfast_ledger::money::Currency;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -26,7 +24,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::Form;
 use crate::ui::views::{BankTransferExt, IssuedExt, Order, OrderExt, SeatExt};
 use crate::ui::visit::{Visit, go};
-use crate::ui::{back_office, money, shown, time_field};
+use crate::ui::{back_office, money, price, shown, time_field};
 
 const LIST: &str = "/api/organisers/me/bank-transfers";
 const ROWS: &str = "50";
@@ -121,11 +119,6 @@ async fn read_order(visit: &Visit, ids: &Ids) -> Result<Order, PageError> {
     visit.api.get(format!("/api{}", path(ids))).uncounted().json().await
 }
 
-fn amount_in(form: &Form, field: &str, currency: Currency) -> Result<Price, PageError> {
-    let expected = Expected::chosen(currency);
-    price::read(form.get(field), expected).map_err(|unread| PageError::field(field, unread.code, &unread.message))
-}
-
 /// Returns whether staff have ticked a box that the cluster reads.
 fn is_ticked(visit: &Visit, form: &Form, field: &str) -> bool {
     visit.is_raised && !form.get(field).is_empty()
@@ -149,7 +142,7 @@ async fn confirm_amount(visit: &Visit, ids: &Ids, form: &Form) -> Result<&'stati
     if order.is_complete() {
         return Ok("confirmed-before");
     }
-    let arrived = amount_in(form, ARRIVED, order.currency)?;
+    let arrived = price::amount(form, ARRIVED, order.currency)?;
     let mut body = json!({ "orderId": order.id, "method": "external", "total": arrived.plain() });
     body[PAID_AGAIN] = is_ticked(visit, form, PAID_AGAIN).into();
     let error = match visit.api.post(format!("/api/shows/{}/issue", encoded(&ids.0)), body).send().await {
@@ -212,7 +205,7 @@ pub async fn release(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<R
 
 async fn record_amount(visit: &Visit, ids: &Ids, form: &Form) -> Result<&'static str, PageError> {
     let order = read_order(visit, ids).await?;
-    let amount = amount_in(form, "amount", order.currency)?;
+    let amount = price::amount(form, "amount", order.currency)?;
     let body = json!({ "amount": amount.plain(), LARGE_AMOUNT: is_ticked(visit, form, LARGE_AMOUNT) });
     let recorded = visit.api.post(format!("/api{}/received", path(ids)), shown::expecting(visit, form, body));
     match recorded.once(&form.key_for(&["amount", LARGE_AMOUNT])).send().await {

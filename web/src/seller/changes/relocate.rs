@@ -13,7 +13,7 @@ use super::shared::{DryRunExt, alert, to_progress};
 use crate::client::error::PageError;
 use crate::seller::selling::show::own;
 use crate::ui::chrome::{Chrome, ok, page};
-use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::form::{Edits, Form, FormState, fresh_key};
 use crate::ui::money::Grouped;
 use crate::ui::time_field;
 use crate::ui::views::{Closed, SeatExt, Show};
@@ -63,7 +63,9 @@ struct Request {
 }
 
 impl Request {
-    fn read(form: &Form, show: &Show) -> Result<Request, PageError> {
+    fn read(edits: &Edits, show: &Show) -> Result<Request, PageError> {
+        edits.check()?;
+        let form = &edits.form;
         let saved = show.as_seat().zone();
         let zone = match crate::seller::selling::details::zone(form, &show.city, saved.name()) {
             Err(_) if form.get("timeZone").is_empty() => saved,
@@ -73,19 +75,15 @@ impl Request {
         let starts_ms = time_field::read(form, "startsAt", Some(&zone), saved_ms)?;
         let starts_ms = starts_ms.ok_or_else(|| PageError::field("startsAt", "required", "Enter the date and time"))?;
         let refunds_end_ms = time_field::read(form, "refundsUntil", Some(&zone), None)?;
-        let mut body = json!({
-            "startsAt": moment::rfc3339(starts_ms),
-            "saleFollowsStart": true,
-            "venue": form.get("venue"),
-            "city": form.get("city"),
-            "timeZone": zone.name(),
-            "refundsUntil": refunds_end_ms.and_then(moment::rfc3339),
-            "message": form.get("message"),
-        });
         // A new venue or city removes an address that is not sent.
-        if form.get("address") != show.address {
-            body["address"] = json!(form.get("address"));
+        let mut body = edits
+            .of_body(json!({ "venue": form.get("venue"), "city": form.get("city"), "address": form.get("address") }));
+        if ["startsAt", "timeZone", "city"].iter().any(|name| edits.has(name)) {
+            body["startsAt"] = json!(moment::rfc3339(starts_ms));
+            body["timeZone"] = json!(zone.name());
         }
+        body["refundsUntil"] = json!(refunds_end_ms.and_then(moment::rfc3339));
+        body["message"] = json!(form.get("message"));
         Ok(Request { body, starts_ms, zone })
     }
 
@@ -94,28 +92,33 @@ impl Request {
     }
 }
 
+fn saved_form(show: &Show) -> FormState {
+    let zone = show.as_seat().zone();
+    let starts = show.starts_at.ms().and_then(|ms| zone.field(ms)).unwrap_or_default();
+    FormState::of(&[
+        ("startsAt", &starts),
+        ("venue", &show.venue),
+        ("city", &show.city),
+        ("address", &show.address),
+        ("timeZone", zone.name()),
+    ])
+}
+
 /// `GET /sell/shows/{id}/move`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
     if show.closed == Some(Closed::Cancelled) {
         return Ok(to_progress(&id));
     }
-    let zone = show.as_seat().zone();
-    let starts = show.starts_at.ms().and_then(|ms| zone.field(ms)).unwrap_or_default();
-    let form_state = FormState::of(&[
-        ("key", &fresh_key()),
-        ("startsAt", &starts),
-        ("venue", &show.venue),
-        ("city", &show.city),
-        ("address", &show.address),
-        ("timeZone", zone.name()),
-    ]);
+    let mut form_state = saved_form(&show);
+    form_state.fill_in("key", &fresh_key());
     ok(&MovePage::new(&visit, show, form_state))
 }
 
 /// Moves the show if the form confirms its own values, and returns `None`. Otherwise returns their dry run.
-async fn move_or_review(visit: &Visit, show: &Show, form: &Form) -> Result<Option<Review>, PageError> {
-    let (request, fingerprint) = (Request::read(form, show)?, form.key_for(&FIELDS));
+async fn move_or_review(visit: &Visit, show: &Show, edits: &Edits) -> Result<Option<Review>, PageError> {
+    let form = &edits.form;
+    let (request, fingerprint) = (Request::read(edits, show)?, form.key_for(&FIELDS));
     let path = format!("/api{}/move", show.path());
     if !fingerprint.is_empty() && form.get("confirm") == fingerprint {
         return visit.api.post(path, request.body).once(&fingerprint).send().await.map(|_| None);
@@ -128,7 +131,9 @@ async fn move_or_review(visit: &Visit, show: &Show, form: &Form) -> Result<Optio
 /// `POST /sell/shows/{id}/move`
 pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
-    match move_or_review(&visit, &show, &form).await {
+    let edits = form.edits(&saved_form(&show));
+    let form = &edits.form;
+    match move_or_review(&visit, &show, &edits).await {
         Ok(None) => Ok(to_progress(&id)),
         Ok(review) => page(StatusCode::OK, &MovePage { review, ..MovePage::new(&visit, show, form.form_state()) }),
         Err(error) if error.is_correctable() => page(error.status, &MovePage::new(&visit, show, form.refused(&error))),

@@ -82,9 +82,9 @@ async fn settled(
 
 /// `POST /sell/bank-account/save`
 pub async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
-    let body = FIELDS.into_iter().map(|field| (field, form.get(field))).collect();
-    settled(&visit, &form, "saved", visit.api.put(PATH, body).send().await).await
+    let edits = form.edits(&AccountPage::read(&visit, "").await?.form_state);
+    let body = edits.of_body(FIELDS.into_iter().map(|field| (field, form.get(field))).collect());
+    settled(&visit, &edits.form, "saved", edits.send(visit.api.put(PATH, body)).await).await
 }
 
 /// `POST /sell/bank-account/remove`

@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_api::model::organisers::{LogoView, ProfileView};
 use holdfast_ledger::entities::Permission;
 use http::{StatusCode, Uri};
-use serde_json::{Map, Value, json};
+use serde_json::json;
 
 use crate::client::error::PageError;
 use crate::ui::back_office;
@@ -67,14 +67,14 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 
 /// `POST /sell/profile/save`
 pub async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
-    let body: Map<String, Value> = FIELDS.iter().map(|field| (field.to_string(), json!(form.get(field)))).collect();
-    match visit.api.put(PATH, Value::Object(body)).send().await {
+    let shown = ProfilePage::read(&visit, "").await?;
+    let edits = form.edits(&shown.form_state);
+    let body = edits.of_body(FIELDS.into_iter().map(|field| (field, form.get(field))).collect());
+    match edits.send(visit.api.put(PATH, body)).await {
         Ok(_) => Ok(go(&visit.named("/sell/profile?done=saved"))),
-        Err(error) if error.is_correctable() || error.status == StatusCode::TOO_MANY_REQUESTS => page(
-            error.status,
-            &ProfilePage { form_state: form.refused(&error), ..ProfilePage::read(&visit, "").await? },
-        ),
+        Err(error) if error.is_correctable() || error.status == StatusCode::TOO_MANY_REQUESTS => {
+            page(error.status, &ProfilePage { form_state: edits.form.refused(&error), ..shown })
+        }
         Err(error) => Err(error),
     }
 }

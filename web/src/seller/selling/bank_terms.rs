@@ -40,10 +40,15 @@ pub async fn prefill(visit: &Visit, form_state: &mut FormState, is_new: bool) ->
     if is_new && !visit.takes_cards() && account.permitted && form_state.is(DAYS, "") {
         form_state.prefill(OFFERED, "yes");
     }
+    propose_terms(visit, form_state);
+    account
+}
+
+/// Fills in the usual terms where a form has none.
+pub fn propose_terms(visit: &Visit, form_state: &mut FormState) {
     let usual = BankTerms::default();
     form_state.prefill(DAYS, &usual.days_to_pay.to_string());
     form_state.prefill(PERCENT, &if visit.takes_cards() { usual.percent_max } else { 100 }.to_string());
-    account
 }
 
 /// Returns why buyers cannot pay by bank transfer, if that is not the organiser's choice or leaves them no way to pay.

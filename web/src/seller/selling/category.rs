@@ -3,20 +3,21 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_intake::price::{self, Expected, Price};
-use holdfast_ledger::limits::CAPACITY_MAX;
+use holdfast_intake::price::Price;
+use holdfast_ledger::limits::{CAPACITY_MAX, NAMED_PRICES_MAX};
 use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
 use super::all_dates::{self, AllDates};
 use super::days::{self, DAYS};
-use super::price_rows::{PriceRow, name_fields};
+use super::price_rows::{PREVIOUS, PriceRow, name_fields};
 use super::show::{own, saved_for};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
-use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::money::AmountExt;
+use crate::ui::form::{Edits, Form, FormState, fresh_key};
+use crate::ui::money::{self, AmountExt};
+use crate::ui::price;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Category, Show, in_one_line};
 use crate::ui::visit::Visit;
@@ -109,30 +110,41 @@ impl CategoryPage {
     }
 }
 
-fn form_state_of(show: &Show, category: &Category) -> FormState {
+/// Returns the form of a saved category. Its prices keep the rows that they have in the form that was `sent`.
+fn form_state_of(show: &Show, category: &Category, sent: &Form) -> FormState {
     let mut values = vec![
         ("name".to_string(), category.name.clone()),
         ("price".into(), category.price.plain(&show.currency)),
         ("kind".into(), if category.seated { "seated" } else { "standing" }.into()),
-        ("capacity".into(), category.capacity.0.to_string()),
+        ("capacity".into(), if category.seated { String::new() } else { category.capacity.0.to_string() }),
         ("byNameOnly".into(), if category.by_name_only { "yes" } else { "" }.into()),
         ("codeOnly".into(), if category.code_only { "yes" } else { "" }.into()),
         ("taxRate".into(), category.tax_rate.clone()),
     ];
     values.extend(days::values(category.days.as_deref()));
-    for (row, named) in PriceRow::all().zip(&category.prices) {
-        values.extend(row.values(show, named));
+    let names: Vec<&str> = category.prices.iter().map(|named| named.name.as_str()).collect();
+    for (row, named) in sent.rows_of(PREVIOUS, &names, NAMED_PRICES_MAX).into_iter().zip(&category.prices) {
+        values.extend(PriceRow::at(row).values(show, named));
     }
-    FormState::of(&values.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect::<Vec<_>>())
+    FormState::of_owned(values)
 }
 
 /// Reads a price of a show that sells in `currency`. It may be 0.
 pub fn price_in(form: &Form, field: &str, currency: Currency) -> Result<Price, PageError> {
-    match price::read(form.get(field), Expected::chosen(currency)) {
-        Ok(price) if price.currency == currency => Ok(price),
-        Ok(_) => Err(PageError::field(field, "currency_differs", &format!("This event is priced in {currency}"))),
-        Err(error) => Err(PageError::field(field, error.code, &error.message)),
+    match price::amount(form, field, currency)? {
+        price if price.currency == currency => Ok(price),
+        _ => Err(PageError::field(field, "currency_differs", &format!("This event is priced in {currency}"))),
     }
+}
+
+/// Returns the question about a further price that is above the standard one, unless both are saved already.
+pub fn above_standard(edits: &Edits, show: &Show, [field, standard]: [&str; 2]) -> Option<(String, String)> {
+    let currency: Currency = show.currency.parse().ok()?;
+    let [own, usual] = [field, standard].map(|field| price_in(&edits.form, field, currency).ok());
+    let (own, usual) = own.zip(usual).filter(|(own, usual)| own.minor > usual.minor)?;
+    let [own, usual] = [own, usual].map(|price| money::shown(&price.plain(), currency.code()));
+    let message = format!("{own} is more than the standard price of {usual}. If that is right, save again");
+    (!edits.keeps(field) || !edits.keeps(standard)).then(|| (field.into(), message))
 }
 
 /// Reads a number of standing tickets: `2000`, or in groups of three as in `2,000` and `2.000`.
@@ -173,14 +185,29 @@ fn body_of(form: &Form, show: &Show, category: Option<&Category>) -> Result<Valu
     Ok(body)
 }
 
+/// Returns the body of a form that has neither a conflict nor an open question.
+fn checked_body(edits: &Edits, show: &Show, category: Option<&Category>) -> Result<Value, PageError> {
+    edits.check_with(|name, value| match name.contains("Follows") {
+        true => ENDS.iter().find(|(own, _)| *own == value).map(|(_, label)| *label),
+        false => days::label(name, value),
+    })?;
+    let body = body_of(&edits.form, show, category)?;
+    edits.form.ask(PriceRow::all().filter_map(|row| above_standard(edits, show, [&row.price, "price"])))?;
+    Ok(body)
+}
+
 /// Saves the form as a new category or as `category`, or deletes that.
 async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form) -> Result<Response, PageError> {
+    let edits = form.edits(&category.as_ref().map(|it| form_state_of(&show, it, form)).unwrap_or_default());
+    let form = &edits.form;
     let (path, dates) = (format!("/api{}/categories", show.path()), all_dates::query(form));
-    let saved = match (body_of(form, &show, category.as_ref()), &category) {
+    let saved = match (checked_body(&edits, &show, category.as_ref()), &category) {
         (_, Some(category)) if form.get("do") == "delete" => {
             visit.api.delete(format!("{path}/{}{dates}", category.id)).send().await
         }
-        (Ok(body), Some(category)) => visit.api.put(format!("{path}/{}{dates}", category.id), body).send().await,
+        (Ok(body), Some(category)) => {
+            visit.api.put(format!("{path}/{}{dates}", category.id), body).matching(category.version).send().await
+        }
         (Ok(body), None) => visit.api.post(format!("{path}{dates}"), body).once(form.get("key")).send().await,
         (Err(error), _) => Err(error),
     };
@@ -223,7 +250,7 @@ pub async fn create(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
 /// `GET /sell/shows/{id}/categories/{category}/edit`
 pub async fn edit(visit: Visit, Path((show, id)): Path<(String, String)>) -> Result<Response, PageError> {
     let (show, category) = own_category(&visit, &show, &id).await?;
-    let form_state = form_state_of(&show, &category);
+    let form_state = form_state_of(&show, &category, &Form::default());
     ok(&CategoryPage::new(&visit, show, Some(category), form_state, None).await?)
 }
 

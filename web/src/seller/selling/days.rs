@@ -19,6 +19,15 @@ pub fn values(days: Option<&[u32]>) -> Vec<(String, String)> {
     numbers.chain([(ADMITS.into(), admits.into())]).collect()
 }
 
+/// Returns the words for a value of the choice, if `field` is that.
+pub fn label(field: &str, value: &str) -> Option<&'static str> {
+    (field == ADMITS).then_some(match value {
+        SOME_DAYS => "Only on some days",
+        ADD_ON => "Nobody: it is an add-on",
+        _ => "To the whole event",
+    })
+}
+
 /// Returns the member `days` of a category's form, unless that lacks the choice.
 pub fn read(form: &Form) -> Result<Option<Value>, PageError> {
     let ticked = form.fields().iter().filter(|(name, _)| name == DAYS);

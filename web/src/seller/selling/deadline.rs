@@ -38,7 +38,8 @@ pub const TRANSFERS: Deadline = Deadline {
     label: "Buyers may send a ticket to a friend, or resell it",
     member: "transfersEndAt",
     options: &[
-        ("", "Until the start"),
+        ("", "Until the start, or the end of a festival"),
+        ("0", "Until the start"),
         ("120", "Until two hours before"),
         ("1440", "Until a day before"),
         (NEVER, "Never"),
@@ -62,6 +63,12 @@ impl Deadline {
             options.push((chosen, "As it is set now"));
         }
         options
+    }
+
+    /// Returns the words for a value, if `field` is this list.
+    pub fn label_of(&self, field: &str, value: &str) -> Option<&'static str> {
+        let option = self.options.iter().find(|(own, _)| *own == value);
+        (field == self.field).then(|| option.map_or("Another time", |(_, label)| *label))
     }
 
     /// Returns the chosen deadline of a show that starts at `starts_ms`.

@@ -2,6 +2,7 @@
 
 use holdfast_intake::moment::{self, Zone};
 use holdfast_ledger::identity::normalised;
+use holdfast_ledger::show_times::lasts_several_days;
 use serde_json::{Value, json};
 
 use super::bank_terms;
@@ -14,8 +15,12 @@ use crate::ui::time_field;
 const TEXTS: [&str; 7] = ["name", "venue", "city", "address", "organiserName", "description", "refundRule"];
 pub const STARTS: &str = "startsAt";
 const SALE_STARTS: &str = "saleStartsAt";
+pub const ENDS: &str = "endsAt";
+const SALE_ENDS: &str = "saleEndsAt";
 /// The times that keep their distance to the start on every date.
-const FOLLOWING: [&str; 3] = ["doorsAt", "endsAt", "saleEndsAt"];
+pub const FOLLOWING: [&str; 3] = ["doorsAt", ENDS, SALE_ENDS];
+/// The times that are a festival's end until somebody sets them. Without a value, the API has them at the start.
+const AT_END: [&str; 2] = [SALE_ENDS, deadline::TRANSFERS.member];
 const TIMES: [&str; 5] = [STARTS, SALE_STARTS, FOLLOWING[0], FOLLOWING[1], FOLLOWING[2]];
 pub const TAX_RATE: &str = "taxRate";
 pub const CORRECTION: &str = "isCorrection";
@@ -26,7 +31,7 @@ const LIMIT: &str = "ticketsPerBuyerMax";
 pub const CAPACITY: &str = "capacity";
 const VERIFIED: &str = "requiresVerifiedAccount";
 const NO_RESALE: &str = "noResale";
-const DEADLINES: [&Deadline; 2] = [&deadline::REFUNDS, &deadline::TRANSFERS];
+pub const DEADLINES: [&Deadline; 2] = [&deadline::REFUNDS, &deadline::TRANSFERS];
 
 pub fn fields() -> Vec<&'static str> {
     let others = ["currency", "timeZone", USUAL_ZONE, LIMIT, VERIFIED, NO_RESALE, ASKS_NAME, TAX_RATE, CAPACITY];
@@ -48,15 +53,33 @@ impl Details {
         self.0[name].as_str().unwrap_or_default()
     }
 
-    fn ms(&self, name: &str) -> Option<u64> {
+    pub fn ms(&self, name: &str) -> Option<u64> {
         moment::read(self.0[name].as_str()?, moment::Expected::default()).ok()
+    }
+
+    pub fn zone(&self) -> Zone {
+        Zone::read(self.text("timeZone")).unwrap_or_else(|_| Zone::utc())
+    }
+
+    /// Returns the end, if the show lasts several days.
+    fn festival_end_ms(&self) -> Option<u64> {
+        let starts_ms = self.ms(STARTS)?;
+        self.ms(ENDS).filter(|ends_ms| lasts_several_days(starts_ms, *ends_ms))
+    }
+
+    /// Returns a time as forms have it: `None` if it follows a festival's end.
+    fn chosen_ms(&self, name: &str) -> Option<u64> {
+        match (self.ms(name), self.festival_end_ms().filter(|_| AT_END.contains(&name))) {
+            (None, Some(_)) => self.ms(STARTS),
+            (ms, end_ms) => ms.filter(|ms| Some(*ms) != end_ms),
+        }
     }
 
     /// Returns the form as it is saved. An additional date leaves the times empty, but for the start of the sale.
     pub fn form_state(&self, with_times: bool) -> FormState {
-        let zone = Zone::read(self.text("timeZone")).unwrap_or_else(|_| Zone::utc());
+        let zone = self.zone();
         let time = |name| {
-            let ms = self.ms(name).filter(|_| with_times || name == SALE_STARTS);
+            let ms = self.chosen_ms(name).filter(|_| with_times || name == SALE_STARTS);
             ms.and_then(|ms| zone.field(ms)).unwrap_or_default()
         };
         let ticked = |is_ticked: bool| if is_ticked { "yes" } else { "" }.to_string();
@@ -73,7 +96,7 @@ impl Details {
         values.extend(TEXTS.map(|name| (name, self.text(name).to_string())));
         values.extend(TIMES.map(|name| (name, time(name))));
         let starts_ms = self.ms(STARTS).unwrap_or_default();
-        values.extend(DEADLINES.map(|it| (it.field, deadline::choice(self.ms(it.member), starts_ms))));
+        values.extend(DEADLINES.map(|it| (it.field, deadline::choice(self.chosen_ms(it.member), starts_ms))));
         FormState::of(&values.iter().map(|(name, value)| (*name, value.as_str())).collect::<Vec<_>>())
     }
 
@@ -84,7 +107,7 @@ impl Details {
         let mut new = Details::read(form, &places)?;
         let copied = like.on(new.ms(STARTS).unwrap_or_default());
         for name in FOLLOWING.into_iter().filter(|name| form.get(name).is_empty()) {
-            new.0[name] = copied.0[name].clone();
+            new.0[name] = json!(copied.chosen_ms(name).and_then(moment::rfc3339));
         }
         new.0["productionId"] = like.0["productionId"].clone();
         let is_kept = |it: &&Value| !form.get(ASKS_NAME).is_empty() || it["kind"] != "name" || it["per"] != "order";
@@ -97,8 +120,34 @@ impl Details {
         zone(form, self.text("city"), self.text("timeZone"))
     }
 
-    /// Reads a form. It leaves out times that are as `saved`, so that doors and the ends follow a new start.
-    pub fn read(form: &Form, saved: &Details) -> Result<Details, PageError> {
+    /// Reads the form of a saved show.
+    pub fn read_change(form: &Form, saved: &Details) -> Result<Details, PageError> {
+        let mut new = Details::read(form, saved)?;
+        let end = json!(new.festival_end_ms().and_then(moment::rfc3339));
+        for name in AT_END {
+            if new.0[name].is_null() {
+                new.0[name] = end.clone();
+            }
+        }
+        // A start of the sale that is not sent may follow the show's.
+        let is_same = new.ms(SALE_STARTS) == saved.ms(SALE_STARTS);
+        if let Some(body) = new.0.as_object_mut().filter(|_| is_same) {
+            body.remove(SALE_STARTS);
+        }
+        Ok(new.with_tax_rate(form))
+    }
+
+    /// Returns the question about a street that stays with another venue.
+    pub fn old_street(&self, form: &Form) -> Option<(String, String)> {
+        let (venue, address) = (self.text("venue"), self.text("address"));
+        let is_kept = !address.is_empty() && form.get("address") == address && !has_left(form, self.text("city"));
+        let has_moved = normalised(form.get("venue")) != normalised(venue) && form.get(CORRECTION).is_empty();
+        let message = format!("This is the street of “{venue}”. Change it for the new venue, or save again to keep it");
+        (is_kept && has_moved).then(|| ("address".into(), message))
+    }
+
+    /// Reads a form that was filled in with `saved`.
+    fn read(form: &Form, saved: &Details) -> Result<Details, PageError> {
         let zone = saved.zone_in(form)?;
         let mut body = json!({
             "timeZone": zone.name(), VERIFIED: !form.get(VERIFIED).is_empty(), "resaleAllowed": form.get(NO_RESALE).is_empty(),
@@ -127,18 +176,11 @@ impl Details {
         }
         for name in TIMES {
             let ms = time_field::read(form, name, Some(&zone), saved.ms(name))?;
-            if ms != saved.ms(name) {
-                body[name] = json!(ms.and_then(moment::rfc3339));
-            }
+            body[name] = json!(ms.and_then(moment::rfc3339));
         }
         let no_start = || PageError::field(STARTS, "required", "Enter the date and time of the start");
         let starts_ms = time_field::read(form, STARTS, Some(&zone), saved.ms(STARTS))?.ok_or_else(no_start)?;
-        // A deadline at the end of the show follows that end.
-        let is_at_end = |deadline: &&Deadline| {
-            let end = deadline::choice(saved.ms("endsAt"), saved.ms(STARTS).unwrap_or_default());
-            !end.is_empty() && form.get(deadline.field) == end && saved.ms(deadline.member) == saved.ms("endsAt")
-        };
-        for deadline in DEADLINES.into_iter().filter(|deadline| !is_at_end(deadline)) {
+        for deadline in DEADLINES {
             body[deadline.member] = json!(deadline.read(form, starts_ms)?.and_then(moment::rfc3339));
         }
         Ok(Details(body))
@@ -152,18 +194,13 @@ impl Details {
                 later.0[name] = json!(moment::rfc3339((ms + starts_ms).saturating_sub(first_ms)));
             }
         }
-        if let Some(ends_ms) = self.end_by_clock(starts_ms).filter(|ends_ms| *ends_ms > starts_ms) {
-            later.0["endsAt"] = json!(moment::rfc3339(ends_ms));
+        if let Some(ends_ms) = self.ms(ENDS) {
+            let end = json!(moment::rfc3339(self.zone().moved(ends_ms, first_ms, starts_ms)));
+            for name in AT_END.into_iter().chain([ENDS]).filter(|name| self.ms(name) == Some(ends_ms)) {
+                later.0[name] = end.clone();
+            }
         }
         later
-    }
-
-    /// Returns the end of a date with another start, by the venue's clocks, which may change in that night.
-    fn end_by_clock(&self, starts_ms: u64) -> Option<u64> {
-        let (zone, utc) = (Zone::read(self.text("timeZone")).ok()?, Zone::utc());
-        let first_ms = self.ms(STARTS).filter(|first_ms| *first_ms != starts_ms)?;
-        let [first, end, start] = [first_ms, self.ms("endsAt")?, starts_ms].map(|ms| zone.same_clock_in(&utc, ms));
-        utc.same_clock_in(&zone, (end? + start?).checked_sub(first?)?)
     }
 
     /// Returns the details with which the form of the next event in the same hall starts.

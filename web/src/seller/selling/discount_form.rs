@@ -2,36 +2,49 @@
 
 use holdfast_api::model::discounts::DiscountView;
 use holdfast_intake::moment;
+use holdfast_ledger::identity::normalised;
 use serde_json::{Value, json};
 
 use super::category::{price_in, quantity_in};
 use super::price_rows::zone_of;
 use crate::client::error::PageError;
-use crate::ui::form::{Form, FormState};
-use crate::ui::money::AmountExt;
+use crate::ui::form::{Edits, Form, FormState};
+use crate::ui::money::{self, AmountExt};
 use crate::ui::time_field;
 use crate::ui::views::Show;
 use crate::ui::when::MomentExt;
 
 /// The fields beside which errors are shown.
-pub const FIELDS: [&str; 7] = ["name", "off", "codes", "generate", "limit", "until", "ended"];
+pub const FIELDS: [&str; 10] =
+    ["name", "off", "unit", "codes", "generate", "limit", "until", "ended", "production", "categories"];
 
 /// Returns the values with which the form of a saved discount begins.
 pub fn of_saved(discount: &DiscountView, show: &Show) -> FormState {
     let amount = discount.amount.zip(discount.currency).map(|(amount, currency)| amount.plain(currency.code()));
     let until = discount.until.and_then(|until| zone_of(show).field(until.ms()?));
+    let unit = match discount.currency {
+        None => "percent".into(),
+        Some(currency) if currency.code() == show.currency => "amount".into(),
+        Some(currency) => currency.to_string(),
+    };
     let values = [
         ("name", Some(discount.name.clone())),
         ("off", discount.percent.clone().or(amount)),
-        ("unit", discount.currency.map(|currency| currency.to_string())),
+        ("unit", Some(unit)),
         ("limit", discount.limit.map(|limit| limit.to_string())),
         ("until", until),
         ("production", discount.production_id.map(|id| id.to_string())),
+        ("categories", None),
     ];
     let categories = discount.categories.iter().map(|name| ("categories", Some(name.clone())));
     let named = |(name, value): (&str, Option<String>)| (format!("{name}{}", discount.id), value.unwrap_or_default());
-    let values: Vec<(String, String)> = values.into_iter().chain(categories).map(named).collect();
-    FormState::of(&values.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect::<Vec<_>>())
+    FormState::of_owned(categories.chain(values).map(named).collect())
+}
+
+/// Merges the form of a saved discount. Its number means nothing without its unit.
+pub fn edits(form: &Form, discount: &DiscountView, show: &Show) -> Edits {
+    let [off, unit] = ["off", "unit"].map(|name| format!("{name}{}", discount.id));
+    form.edits_with_group(&of_saved(discount, show), &[&off, &unit])
 }
 
 /// A form that was sent.
@@ -48,6 +61,12 @@ impl<'a> DiscountForm<'a> {
 
     fn get(self, name: &str) -> &'a str {
         self.form.get(&self.field(name))
+    }
+
+    fn categories(self) -> Vec<&'a str> {
+        let field = self.field("categories");
+        let ticked = self.form.fields().iter().filter(|(name, value)| *name == field && !value.is_empty());
+        ticked.map(|(_, value)| value.as_str()).collect()
     }
 
     /// Returns the field that has its codes: those to end, or else those to add.
@@ -91,8 +110,24 @@ impl<'a> DiscountForm<'a> {
         } else {
             body["percent"] = self.get("off").into();
         }
-        body["categories"] = self.form.form_state().all(&self.field("categories")).collect();
+        body["categories"] = self.categories().into();
         Ok(())
+    }
+
+    /// Returns the question about an amount that is above the price of a category to which it applies.
+    fn above_price(self, show: &Show) -> Option<(String, String)> {
+        let currency = show.currency.parse().ok().filter(|_| self.get("unit") == "amount")?;
+        let off = price_in(self.form, &self.field("off"), currency).ok()?;
+        let names: Vec<String> = self.categories().into_iter().map(normalised).collect();
+        let category = show.categories.iter().find(|category| {
+            let applies =
+                if names.is_empty() { !category.is_add_on() } else { names.contains(&normalised(&category.name)) };
+            applies && category.price.minor_in(&show.currency).is_some_and(|price| (1..off.minor).contains(&price))
+        })?;
+        let (off, price) = (money::shown(&off.plain(), &show.currency), show.price(&category.price));
+        let message =
+            format!("{off} is more than the {price} that “{}” costs. If that is right, save again", category.name);
+        Some((self.field("off"), message))
     }
 
     pub fn new_discount(self, show: &Show) -> Result<Value, PageError> {
@@ -100,15 +135,30 @@ impl<'a> DiscountForm<'a> {
         self.add_rules(&mut body, show, None)?;
         self.add_terms(&mut body, show)?;
         body["productionId"] = json!(show.production_id.as_ref().filter(|_| self.get("everywhere").is_empty()));
+        self.form.ask(self.above_price(show))?;
         Ok(body)
     }
 
-    /// Returns the body of a change.
-    pub fn change(self, show: &Show, saved: &DiscountView) -> Result<Value, PageError> {
+    /// Returns the body with the edited fields.
+    pub fn change(self, show: &Show, saved: &DiscountView, edits: &Edits) -> Result<Value, PageError> {
+        edits.check_with(|name, value| match value {
+            _ if name != self.field("production") => None,
+            "" => Some("All my events"),
+            id if show.production_id.as_deref() == Some(id) => Some("The dates of this event"),
+            _ => Some("The other event"),
+        })?;
         let mut body = json!({});
         self.add_rules(&mut body, show, saved.until.and_then(|until| until.ms()))?;
         self.add_terms(&mut body, show)?;
         body["productionId"] = json!(Some(self.get("production")).filter(|id| !id.is_empty()));
+        let is_edited = |name: &str| edits.has(&self.field(name));
+        self.form.ask(self.above_price(show).filter(|_| is_edited("off") || is_edited("categories")))?;
+        let fields = body.as_object_mut().ok_or_else(PageError::ours)?;
+        fields.retain(|name, _| match name.as_str() {
+            "percent" | "amount" | "currency" => is_edited("off"),
+            "productionId" => is_edited("production"),
+            name => is_edited(name),
+        });
         Ok(body)
     }
 

@@ -213,14 +213,15 @@ async fn create(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Resp
 async fn change(visit: Visit, Path((show, id)): Path<(String, String)>, form: Form) -> Result<Response, PageError> {
     let (show, path) = (own_show(&visit, &show).await?, format!("{API}/{}", encoded(&id)));
     let discount: DiscountView = visit.api.get(path.clone()).json().await?;
-    let sent = DiscountForm { form: &form, id: &id };
+    let edits = discount_form::edits(&form, &discount, &show);
+    let sent = DiscountForm { form: if form.get("do").is_empty() { &edits.form } else { &form }, id: &id };
     let key = form.key_for(&["codes", "generate"]);
     let request = match form.get("do") {
         // The ledger's clock may be a little behind this node's.
         "end" => Ok(visit.api.patch(path, json!({ "until": moment::rfc3339(visit.now_ms().saturating_sub(60_000)) }))),
         "add-codes" => Ok(visit.api.post(path + "/codes", sent.codes()).once(&key)),
         "end-codes" => Ok(visit.api.post(path + "/codes/end", sent.codes())),
-        _ => sent.change(&show, &discount).map(|body| visit.api.patch(path, body)),
+        _ => sent.change(&show, &discount, &edits).map(|body| visit.api.patch(path, body)),
     };
     let saved = match request {
         Ok(request) => request.json().await,

@@ -11,6 +11,9 @@ use crate::ui::time_field;
 use crate::ui::views::{Category, NamedPrice, Show};
 use crate::ui::when::{Moment, MomentExt};
 
+/// Begins the name of the field [`PriceRow::previous`].
+pub const PREVIOUS: &str = "pricePrevious";
+
 /// The names of the fields of one row.
 pub struct PriceRow {
     pub name: String,
@@ -34,7 +37,11 @@ pub fn zone_of(show: &Show) -> Zone {
 
 impl PriceRow {
     pub fn all() -> impl Iterator<Item = PriceRow> {
-        (0..NAMED_PRICES_MAX).map(|number| PriceRow {
+        (0..NAMED_PRICES_MAX).map(PriceRow::at)
+    }
+
+    pub fn at(number: usize) -> PriceRow {
+        PriceRow {
             name: format!("priceName{number}"),
             price: format!("price{number}"),
             from: format!("priceFrom{number}"),
@@ -44,8 +51,8 @@ impl PriceRow {
             concession: format!("priceByNameOnly{number}"),
             limit: format!("priceLimit{number}"),
             code: format!("priceCode{number}"),
-            previous: format!("pricePrevious{number}"),
-        })
+            previous: format!("{PREVIOUS}{number}"),
+        }
     }
 
     /// Returns the fields that people fill in, each with its member in the API.

@@ -9,13 +9,13 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::all_dates::{self, AllDates};
-use super::category::price_in;
+use super::category::{above_standard, price_in};
 use super::change::Change;
 use super::default_names::DefaultNames;
 use super::show::{back, own, saved_for, with_alert};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
-use crate::ui::form::{Form, FormState};
+use crate::ui::form::{Edits, Form, FormState};
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Category, Show};
@@ -38,6 +38,20 @@ fn field_name(category: &Category, price: Option<&str>) -> String {
     format!("price-{}-{}", category.id, crate::client::api::encoded(price.unwrap_or_default()))
 }
 
+fn reduced_field(category: &Category) -> String {
+    format!("reduced-{}", category.id)
+}
+
+/// Returns the fields of a category's further prices.
+fn further_fields(category: &Category) -> impl Iterator<Item = String> {
+    category.prices.iter().map(|named| field_name(category, Some(&named.name))).chain([reduced_field(category)])
+}
+
+fn saved_form(show: &Show) -> FormState {
+    let value = |field: PriceField| (field.name, money::digits(field.saved_minor, &show.currency));
+    FormState::of_owned(price_fields(show).into_iter().map(value).collect())
+}
+
 fn price_fields(show: &Show) -> Vec<PriceField> {
     let field = |category: &Category, name: Option<&str>, saved: &Amount| PriceField {
         name: field_name(category, name),
@@ -45,7 +59,7 @@ fn price_fields(show: &Show) -> Vec<PriceField> {
         hint: format!("Now {}", show.price(saved)),
         saved_minor: saved.minor_in(&show.currency).unwrap_or_default(),
         is_standard: name.is_none(),
-        reduced: (show.is_draft() && category.prices.is_empty()).then(|| format!("reduced-{}", category.id)),
+        reduced: (show.is_draft() && category.prices.is_empty()).then(|| reduced_field(category)),
     };
     let mut fields = Vec::new();
     for category in &show.categories {
@@ -92,9 +106,10 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         Some(Change::Part(part)) => super::change::part_of(field.saved_minor, part),
         _ => field.saved_minor,
     };
-    let values: Vec<String> = fields.iter().map(|field| money::digits(proposed(field), &show.currency)).collect();
-    let pairs: Vec<(&str, &str)> = fields.iter().zip(&values).map(|(it, value)| (&*it.name, &**value)).collect();
-    let form_state = FormState::of(&pairs);
+    let mut form_state = saved_form(&show);
+    for field in &fields {
+        form_state.fill_in(&field.name, &money::digits(proposed(field), &show.currency));
+    }
     let all_dates = AllDates::read(&visit, &show, None).await?;
     ok(&PricesPage { chrome: Chrome::new(&visit, "sell"), show, fields, form_state, alert: String::new(), all_dates })
 }
@@ -110,27 +125,42 @@ fn body_of(form: &Form, show: &Show, category: &Category, names: DefaultNames) -
     for named in &category.prices {
         prices.push(json!({ "name": named.name, "price": price(Some(&named.name), &named.price)? }));
     }
-    let reduced = format!("reduced-{}", category.id);
+    let reduced = reduced_field(category);
     if prices.is_empty() && !form.get(&reduced).is_empty() {
         prices.push(json!({ "name": names.reduced, "price": price_in(form, &reduced, currency)?.plain() }));
     }
     Ok(json!({ "name": category.name, "price": price(None, &category.price)?, "prices": prices }))
 }
 
+/// Rejects a form with a conflict or an open question.
+fn check(edits: &Edits, show: &Show) -> Result<(), PageError> {
+    edits.check()?;
+    let mut doubts = Vec::new();
+    for category in &show.categories {
+        let standard = field_name(category, None);
+        doubts.extend(further_fields(category).filter_map(|field| above_standard(edits, show, [&field, &standard])));
+    }
+    edits.form.ask(doubts)
+}
+
 /// `POST /sell/shows/{id}/prices/save`: the form has amounts, so sending it twice changes nothing twice.
 pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
+    let edits = form.edits(&saved_form(&show));
+    let form = &edits.form;
     let (mut alert, mut responses) = (String::new(), Vec::new());
     let is_step = form.get("step") == "next";
     let saved = async {
-        if is_step && all_dates::is_chosen(&form) {
+        check(&edits, &show)?;
+        if is_step && all_dates::is_chosen(form) {
             super::new_show::stock_step::fill_other_drafts(&visit, &show).await?;
         }
         let names = DefaultNames::read(&visit).await;
-        let bodies: Result<Vec<Value>, _> = show.categories.iter().map(|it| body_of(&form, &show, it, names)).collect();
+        let bodies: Result<Vec<Value>, _> = show.categories.iter().map(|it| body_of(form, &show, it, names)).collect();
         for (category, body) in show.categories.iter().zip(bodies?) {
-            let path = format!("/api{}/categories/{}{}", show.path(), category.id, all_dates::query(&form));
-            responses.push(visit.api.put(path, body).uncounted().send().await.inspect_err(|error| {
+            let path = format!("/api{}/categories/{}{}", show.path(), category.id, all_dates::query(form));
+            let request = visit.api.put(path, body).matching(category.version).uncounted();
+            responses.push(request.send().await.inspect_err(|error| {
                 alert =
                     format!("“{}” and the prices below it are not saved. {}", category.name, refusal_message(error));
             })?);
@@ -139,12 +169,15 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     };
     match saved.await {
         Ok(()) if is_step => Ok(crate::ui::visit::go(&format!("/sell{}?step=review", show.path()))),
-        Ok(()) if all_dates::is_chosen(&form) => Ok(saved_for(&id, &form, &responses)),
+        Ok(()) if all_dates::is_chosen(form) => Ok(saved_for(&id, form, &responses)),
         Ok(()) => Ok(back(&id, "prices")),
         Err(error) if error.is_correctable() => {
             let (chrome, show) = (Chrome::new(&visit, "sell"), own(&visit, &id).await?);
             let (fields, form_state) = (price_fields(&show), form.refused(&error));
-            let all_dates = AllDates::read(&visit, &show, Some(&form)).await?;
+            let all_dates = AllDates::read(&visit, &show, Some(form)).await?;
+            if alert.is_empty() && !form_state.error("").is_empty() {
+                alert = refusal_message(&error);
+            }
             page(error.status, &PricesPage { chrome, show, fields, form_state, alert, all_dates })
         }
         Err(error) => Err(error),

@@ -45,7 +45,7 @@ impl QuestionsPage {
     async fn new(visit: &Visit, show: Show, sent: Option<&Form>) -> Result<QuestionsPage, PageError> {
         let mut all_dates = AllDates::read(visit, &show, sent).await?;
         all_dates.is_ticked |= sent.is_none();
-        let (chrome, form_state) = (Chrome::new(visit, "sell"), saved_form(&show.questions));
+        let (chrome, form_state) = (Chrome::new(visit, "sell"), saved_form(&show.questions, &Form::default()));
         let open = show.questions.is_empty().then_some(0);
         Ok(QuestionsPage { chrome, show, form_state, alert: String::new(), all_dates, open })
     }
@@ -72,9 +72,16 @@ impl QuestionsPage {
         parts.iter().filter(|(applies, _)| *applies).map(|(_, words)| *words).collect::<Vec<_>>().join(" · ")
     }
 
-    /// Returns the number of rows: the saved questions, and an empty one.
+    /// Returns the saved question of a row.
+    fn saved(&self, row: usize) -> Option<&QuestionView> {
+        self.show.questions.iter().find(|question| self.form_state.is(&format!("id{row}"), &question.id))
+    }
+
+    /// Returns the number of rows: those of the saved questions, and those for a new one.
     fn rows(&self) -> usize {
-        (self.show.questions.len() + 1).min(QUESTIONS_MAX)
+        let is_used = |row: &usize| self.form_state.all(&format!("id{row}")).next().is_some();
+        let used = (0..QUESTIONS_MAX).rfind(is_used).map_or(0, |row| row + 1);
+        used.max(self.show.questions.len() + 1).min(QUESTIONS_MAX)
     }
 }
 
@@ -82,9 +89,11 @@ fn value_of<T: PartialEq>(choices: &[(T, &'static str, &str)], chosen: &T) -> &'
     choices.iter().find(|(choice, ..)| choice == chosen).map_or("", |(_, value, _)| value)
 }
 
-fn saved_form(questions: &[QuestionView]) -> FormState {
+/// Returns the form of the saved questions. They keep the rows that they have in the form that was `sent`.
+fn saved_form(questions: &[QuestionView], sent: &Form) -> FormState {
+    let ids: Vec<&str> = questions.iter().map(|question| question.id.as_str()).collect();
     let mut values: Vec<(String, String)> = Vec::new();
-    for (row, question) in questions.iter().enumerate() {
+    for (row, question) in sent.rows_of("id", &ids, QUESTIONS_MAX).into_iter().zip(questions) {
         let ticked = |is_ticked: bool| if is_ticked { "yes" } else { "" };
         let options = question.options.join("\n");
         let fields = [
@@ -100,12 +109,17 @@ fn saved_form(questions: &[QuestionView]) -> FormState {
         let categories = question.categories.iter().map(|name| ("categories", name.as_str()));
         values.extend(fields.into_iter().chain(categories).map(|(name, value)| (format!("{name}{row}"), value.into())));
     }
-    FormState::of(&values.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect::<Vec<_>>())
+    FormState::of_owned(values)
 }
 
 /// Returns the question in a row, unless it is removed or was never filled in.
 fn read_row(form: &Form, row: usize, saved: &[QuestionView]) -> Option<Value> {
-    let get = |name: &str| form.get(&format!("{name}{row}"));
+    // The row of a question that was removed meanwhile has only its edited fields.
+    let get = |name: &str| match (name, form.get(&format!("{name}{row}"))) {
+        ("kind", "") => KINDS[0].1,
+        ("per", "") => SCOPES[0].1,
+        (_, value) => value,
+    };
     let is_blank = ["id", "label", "options"].iter().all(|name| get(name).is_empty()) && get("kind") != "name";
     if is_blank || !get("remove").is_empty() {
         return None;
@@ -119,7 +133,7 @@ fn read_row(form: &Form, row: usize, saved: &[QuestionView]) -> Option<Value> {
     Some(json!({
         "id": saved.iter().find(is_same).map(|it| &it.id), "label": get("label"), "kind": get("kind"), "per": get("per"),
         "required": !get("required").is_empty(), "atDoor": !get("atDoor").is_empty(), "options": options.collect::<Vec<_>>(),
-        "categories": form_state.all(&format!("categories{row}")).collect::<Vec<_>>(),
+        "categories": form_state.all(&format!("categories{row}")).filter(|it| !it.is_empty()).collect::<Vec<_>>(),
         "onReceipt": !get("onReceipt").is_empty() && (get("kind"), get("per")) == ("text", "order"),
     }))
 }
@@ -134,15 +148,17 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 /// `POST /sell/shows/{id}/questions`
 pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
+    let edits = form.edits(&saved_form(&show.questions, &form));
+    let form = &edits.form;
     let (rows, questions): (Vec<usize>, Vec<Value>) =
-        (0..QUESTIONS_MAX).filter_map(|row| Some((row, read_row(&form, row, &show.questions)?))).unzip();
-    let path = format!("/api{}{}", show.path(), all_dates::query(&form));
-    match visit.api.patch(path, json!({ "questions": questions })).send().await {
+        (0..QUESTIONS_MAX).filter_map(|row| Some((row, read_row(form, row, &show.questions)?))).unzip();
+    let path = format!("/api{}{}", show.path(), all_dates::query(form));
+    match edits.send(visit.api.patch(path, json!({ "questions": questions })).matching(show.version)).await {
         Ok(_) if !form.get("more").is_empty() => Ok(go(&format!("/sell{}/questions?more#new", show.path()))),
-        Ok(response) => Ok(saved_for(&id, &form, &[response])),
+        Ok(response) => Ok(saved_for(&id, form, &[response])),
         Err(mut error) if error.is_correctable() => {
             let open = error.field_errors.iter().find_map(|it| rows.get(it.in_list("questions")?.0)).copied();
-            for field_error in &mut error.field_errors {
+            for field_error in error.field_errors.iter_mut().filter(|it| it.field.starts_with("questions")) {
                 let place = field_error.in_list("questions").filter(|(_, member)| !member.is_empty());
                 let field = place.and_then(|(at, member)| Some(format!("{member}{}", rows.get(at)?)));
                 field_error.field = field.unwrap_or_default();
@@ -150,7 +166,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
             let (alert, form_state) = (refusal_message(&error), form.refused(&error));
             page(
                 error.status,
-                &QuestionsPage { alert, form_state, open, ..QuestionsPage::new(&visit, show, Some(&form)).await? },
+                &QuestionsPage { alert, form_state, open, ..QuestionsPage::new(&visit, show, Some(form)).await? },
             )
         }
         Err(error) => Err(error),

@@ -65,6 +65,11 @@ fn has_tickets(show: &Show) -> bool {
     show.counts.all().0 > 0 || show.categories.iter().any(|category| category.capacity.0 > 0)
 }
 
+/// Returns whether a date has ended, or has begun and has no end.
+fn is_over(visit: &Visit, date: &Show) -> bool {
+    date.ends_at.unwrap_or(date.starts_at).ms().is_some_and(|ms| ms <= visit.now_ms())
+}
+
 async fn count_kept(visit: &Visit, show: &Show) -> String {
     match kept_seats::read::<serde::de::IgnoredAny>(visit, show, KEPT_PAGES_MAX).await {
         Ok((seats, true)) if !seats.is_empty() => seats.len().to_string(),
@@ -120,6 +125,18 @@ impl ShowPage {
         has_tickets(&self.show)
     }
 
+    fn is_over(&self, date: &Show) -> bool {
+        is_over(&self.chrome.visit, date)
+    }
+
+    /// Returns this date and the other drafts, the soonest first.
+    fn reviewed_dates(&self) -> Vec<&Show> {
+        let mut dates = self.other_drafts();
+        dates.push(&self.show);
+        dates.sort_by_key(|date| date.starts_at.ms());
+        dates
+    }
+
     /// Returns what a draft still lacks, each with the page that adds it.
     fn missing(&self) -> Vec<(String, String)> {
         let (show, here) = (&self.show, format!("/sell{}", self.show.path()));
@@ -154,7 +171,8 @@ impl ShowPage {
 
     /// Returns the other dates that are ready to be published with this one. Of two with one start, none is.
     fn drafts(&self) -> Vec<&Show> {
-        let is_ready = |date: &&Show| date.is_draft() && has_tickets(date) && !self.is_double(date);
+        let is_ready =
+            |date: &&Show| date.is_draft() && has_tickets(date) && !self.is_double(date) && !self.is_over(date);
         if self.is_double(&self.show) { Vec::new() } else { self.dates.iter().filter(is_ready).collect() }
     }
 
@@ -252,7 +270,10 @@ async fn settled(
 /// `POST /sell/shows/{id}/publish`: publishes the show, and the dates in the field `also`. It stops at the page of a
 /// date that cannot be published.
 pub async fn publish(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    if is_over(&visit, &own(&visit, &id).await?) {
+        let alert = "This date is in the past. Change its start, or enter its end if it is under way.";
+        return with_alert(&visit, &id, StatusCode::CONFLICT, alert.into()).await;
+    }
     let dates: Vec<&str> = [id.as_str()].into_iter().chain(form.get("also").split_whitespace()).collect();
     if let Err(error) = super::seller_name::ensure(&visit, &dates, form.get("organiserName")).await {
         return settled(&visit, &id, Err(error), "").await;

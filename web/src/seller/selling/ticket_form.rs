@@ -7,7 +7,7 @@ use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_intake::price::Price;
 use holdfast_intake::{moment, seats};
-use http::{HeaderMap, StatusCode, Uri};
+use http::{HeaderMap, Uri};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -58,7 +58,6 @@ struct TicketFormPage {
     key: String,
     /// The ticket that is edited; `None` for a new one.
     ticket: Option<Ticket>,
-    version: String,
     /// Errors about no field of the form.
     alerts: Vec<String>,
     /// The visitor had to sign in between typing and sending.
@@ -75,7 +74,6 @@ impl TicketFormPage {
     fn new(visit: &Visit, form_state: FormState, ticket: Option<Ticket>) -> TicketFormPage {
         let shown: &[&str] = if form_state.is(KEPT, FOR_EVENT) { &SEAT_FIELDS } else { &FIELDS };
         let alerts = form_state.errors_beside(shown).into_iter().map(str::to_string).collect();
-        let version = ticket.as_ref().map(|ticket| ticket.version.to_string()).unwrap_or_default();
         let chrome = Chrome::new(visit, "sell");
         // The price that a ticket has needs no words.
         let saved = ticket.as_ref().and_then(|ticket| ticket.price.exact(&ticket.currency));
@@ -85,7 +83,6 @@ impl TicketFormPage {
             form_state,
             key: fresh_key(),
             ticket,
-            version,
             alerts,
             kept: false,
             price_text,
@@ -93,11 +90,6 @@ impl TicketFormPage {
             others: Vec::new(),
             terms: None,
         }
-    }
-
-    /// Returns the form for this version of the ticket, the one that the visitor saw.
-    fn at(self, version: &str) -> TicketFormPage {
-        TicketFormPage { version: version.to_string(), ..self }
     }
 
     /// Returns the form again, with the errors. A price that the seller has read in words is not asked about again.
@@ -314,34 +306,21 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &FIELDS))));
     }
     let ticket = own(&visit, &id).await?;
-    let (price, body) = match typed(&form, Some(&ticket)) {
+    let edits = form.edits(&form_state_of(&ticket));
+    let form = &edits.form;
+    let (price, body) = match edits.check().and_then(|()| typed(form, Some(&ticket))) {
         Ok(typed) => typed,
-        Err(error) => {
-            let shown = TicketFormPage::refused(&visit, &form, &error, Some(ticket)).at(form.get("version"));
-            return page(error.status, &shown);
-        }
+        Err(error) => return page(error.status, &TicketFormPage::refused(&visit, form, &error, Some(ticket))),
     };
     let usual = ticket.price.exact(&ticket.currency);
-    if let Some(price_text) = PriceText::question(&form, price, usual.as_slice()).filter(|_| !visit.api.is_barred()) {
-        return ok(&TicketFormPage { price_text, ..TicketFormPage::new(&visit, form.form_state(), Some(ticket)) }
-            .at(form.get("version")));
+    if let Some(price_text) = PriceText::question(form, price, usual.as_slice()).filter(|_| !visit.api.is_barred()) {
+        return ok(&TicketFormPage { price_text, ..TicketFormPage::new(&visit, form.form_state(), Some(ticket)) });
     }
     let path = format!("/api/tickets/{}", encoded(&id));
-    let saved =
-        visit.api.put(path, Value::Object(body)).matching(form.get("version")).once(form.get("key")).send().await;
-    match saved {
+    match visit.api.put(path, Value::Object(body)).matching(ticket.version).send().await {
         Ok(_) => Ok(go(&format!("/tickets/{}?done=saved", encoded(&id)))),
         Err(error) if error.is_correctable() => {
-            let ticket = own(&visit, &id).await?;
-            let saved = form_state_of(&ticket);
-            let mut shown = TicketFormPage::refused(&visit, &form, &error, Some(ticket));
-            if error.status == StatusCode::PRECONDITION_FAILED {
-                shown.form_state.add_change_errors(&saved, &FIELDS);
-            } else {
-                // The seller has not seen values that others have saved since.
-                shown = shown.at(form.get("version"));
-            }
-            page(error.status, &shown)
+            page(error.status, &TicketFormPage::refused(&visit, form, &error, Some(ticket)))
         }
         Err(error) => Err(error),
     }

@@ -74,6 +74,7 @@ pub type CurrentPrice = CurrentPriceView<'static>;
 #[derive(Debug, Clone)]
 pub struct Category {
     pub id: String,
+    pub version: u64,
     pub name: String,
     pub seated: bool,
     pub price: Amount,
@@ -210,6 +211,7 @@ impl From<CategoryView<'static>> for Category {
     fn from(view: CategoryView<'static>) -> Category {
         Category {
             id: view.id.to_string(),
+            version: view.version,
             name: view.name.into_owned(),
             seated: view.seated,
             price: view.price,

@@ -6,6 +6,7 @@ mod box_office;
 mod changes;
 mod closed_shop;
 mod deliveries;
+mod details;
 mod import;
 mod maps;
 mod moving_in;

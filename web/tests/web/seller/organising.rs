@@ -59,7 +59,7 @@ async fn a_show_is_created_stocked_published_and_moved() {
     let smaller = [("name", "Standing"), ("price", "35"), ("capacity", "1")];
     organiser.submit(&edit, &edit, &smaller).await.is(409).has("id=\"capacity-error\"");
     let change = format!("{manage}/edit");
-    organiser.submit(&change, &change, &details("Hamlet", "2031-04-11T20:00")).await.is(303);
+    organiser.submit_and_confirm(&change, &details("Hamlet", "2031-04-11T20:00")).await.is(303);
     buyer.get(public).await.is(200).has("Fri 11 Apr 2031, 20:00<").has("Doors open at 19:30");
     buyer.get("/events/Hamlet/2031-04-10T18:30Z").await.is(200).has(&format!("href=\"{public}\""));
     let another = organiser.get(&format!("{NEW}?like={}", &public["/shows/".len()..])).await.is(200);

@@ -91,9 +91,9 @@ async fn one_card_has_the_dates_of_one_production_with_the_prices_of_the_first_f
 
     let (edit, mut typed) = (format!("{manage}/edit"), play("Earnest"));
     typed.insert(0, ("startsAt", "2025-02-07T19:30"));
-    organiser.submit(&edit, &edit, &typed).await.is(400).has("The new start is in the past");
+    organiser.submit_and_confirm(&edit, &typed).await.is(400).has("The new start is in the past");
     typed[0].1 = "2031-02-14T19:30";
-    organiser.submit(&edit, &edit, &typed).await.is(303);
+    organiser.submit_and_confirm(&edit, &typed).await.is(303);
     visitor.get(&public).await.is(200).has("Was Fri 7 Feb 2031, 19:30").has("Ends 22:00");
 }
 
@@ -291,7 +291,7 @@ async fn a_time_of_an_offer_is_fixed_on_all_dates_unless_it_is_the_start() {
     assert_eq!(times, ["2031-02-06T10:00", "2031-02-07T12:00", "2031-02-08T19:30"]);
 
     let dearer = [("priceName0", "On the day"), ("price0", "15"), ("priceFrom0", "2031-02-07T00:00")];
-    organiser.submit(&edit, &edit, &[&category[..], &dearer].concat()).await.is(303);
+    organiser.submit_and_confirm(&edit, &[&category[..], &dearer].concat()).await.is(303);
     organiser.get(&manage).await.is(200).has("buyers still get the standard price");
 }
 
@@ -305,8 +305,11 @@ async fn a_new_start_is_not_claimed_for_all_dates() {
         [("2031-02-07T19:30", "saved for all coming dates"), ("2031-02-07T19:00", "on this date only")]
     {
         let typed = [vec![("startsAt", start), ALL], play("Earlier")].concat();
-        let page =
-            organiser.get(&organiser.submit(&edit, &edit, &typed).await.is(303).location).await.is(200).has(notice);
+        let mut saved = organiser.submit(&edit, &edit, &typed).await;
+        if start.ends_with("00") {
+            saved = organiser.answer(saved.is(400), &edit, &typed).await;
+        }
+        let page = organiser.get(&saved.is(303).location).await.is(200).has(notice);
         assert_eq!(page.html.contains("saved for all coming dates"), start.ends_with("30"));
     }
 }

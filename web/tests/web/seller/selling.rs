@@ -46,26 +46,6 @@ async fn prices_are_read_as_people_write_them() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn edits_of_an_old_version_are_rejected() {
-    let (seller, _) = Browser::signed_up().await;
-    let fields = [("title", "once"), ("price", "5"), ("currency", "USD")];
-    let made = seller.submit("/tickets/new", "/tickets/new", &fields).await.is(303).location;
-    let edit = format!("{}/edit", made.split('?').next().unwrap());
-    let old = seller.get(&edit).await.form(&edit);
-    seller.submit(&edit, &edit, &[("title", "twice"), ("price", "6")]).await.is(303);
-    let mut fields: Vec<(&str, &str)> = old.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
-    fields.extend([("title", "thrice"), ("price", "7")]);
-    let rejected = seller.post(&edit, &fields).await.is(412).has("value=\"thrice\"").has("It has changed");
-    let rejected =
-        rejected.has("id=\"title-error\">Saved meanwhile: twice").has("id=\"price-error\">Saved meanwhile: 6.00");
-    // A seller who has seen the other values and saves again means it.
-    let again = rejected.form(&edit);
-    let mut fields: Vec<(&str, &str)> = again.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
-    fields.extend([("title", "thrice"), ("price", "7")]);
-    seller.post(&edit, &fields).await.is(303);
-}
-
-#[tokio::test(start_paused = true)]
 async fn the_last_detail_of_a_ticket_can_be_cleared() {
     let (seller, _) = Browser::signed_up().await;
     let fields = [("title", "Front row"), ("price", "5"), ("currency", "USD"), ("venue", "City Hall")];

@@ -3,6 +3,7 @@
 mod basics;
 mod contacts;
 mod crowds;
+mod edits;
 mod forms;
 mod lagging;
 pub mod languages;

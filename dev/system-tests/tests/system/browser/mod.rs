@@ -11,6 +11,7 @@ mod club_night;
 mod conference;
 mod devices;
 mod embed;
+mod errors;
 mod example;
 mod festival;
 pub mod gates;

@@ -136,6 +136,7 @@ async fn a_theatre_sells_six_dates_and_corrects_all_of_them_without_an_email() {
 
     let mut taps = Taps::from_page(&browser, &manage).await;
     taps.press("Change details", "A new name is a correction").await;
+    taps.tap(ALL_DATES, "This one and 5 others").await;
     taps.pick("#name", "Earnest").await;
     assert_eq!(browser.violations().await, Vec::<String>::new());
     taps.press("Save", "saved for all coming dates").await;
@@ -143,7 +144,7 @@ async fn a_theatre_sells_six_dates_and_corrects_all_of_them_without_an_email() {
     taps.press("Preview", "Check the new prices").await;
     taps.tap(ALL_DATES, "This one and 5 others").await;
     taps.press("Save these prices", "saved for all coming dates").await;
-    taps.assert_at_most(7);
+    taps.assert_at_most(8);
     for (at, show) in on_sale(&shop).await.iter().enumerate() {
         assert_eq!(prices(show), json!(["Earnest", "GBP", if at == 5 { 49 } else { 50 }, [48, 36], [27, 21]]));
     }

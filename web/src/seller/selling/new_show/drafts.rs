@@ -1,7 +1,9 @@
 //! Creates the drafts of a form, and gives each its picture and tickets.
 //!
-//! Every step is idempotent, so an interrupted form continues where it stopped.
+//! Every step is idempotent, so an interrupted form continues where it stopped. A draft whose tickets are rejected is
+//! deleted again.
 
+use holdfast_api::for_pages::IDEMPOTENCY_REPLAYED;
 use holdfast_api::model::plans::Progress;
 use serde_json::Value;
 
@@ -34,10 +36,19 @@ impl Drafts {
             let key = if key.is_empty() { String::new() } else { format!("{key}-{number}") };
             let mut body = body.clone();
             body["productionId"] = production;
-            let show: Show = api.post("/api/shows", body).once(&key).uncounted().json().await?;
+            let response = api.post("/api/shows", body).once(&key).uncounted().send().await?;
+            let show: Show = response.json()?;
             production = show.production_id.clone().into();
-            created.push(show.id.clone());
-            self.stock(api, &show).await?;
+            let stocked = self.stock(api, &show).await;
+            // A draft of an earlier attempt may have been worked on since.
+            if stocked.as_ref().is_err_and(PageError::is_correctable)
+                && !response.headers.contains_key(IDEMPOTENCY_REPLAYED)
+            {
+                api.delete(format!("/api{}", show.path())).uncounted().send().await?;
+            } else {
+                created.push(show.id);
+            }
+            stocked?;
         }
         Ok(())
     }

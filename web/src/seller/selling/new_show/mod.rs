@@ -24,7 +24,8 @@ use http::{HeaderMap, Uri};
 use serde_json::{Value, json};
 
 use self::lines::{BLOCKS, DATES, KINDS};
-use super::details::{self, Details, STARTS};
+use super::days::DAYS;
+use super::details::{self, Details, ENDS, STARTS};
 use super::{bank_terms, edit_show, show};
 use crate::client::error::PageError;
 use crate::seller::import::off_thread;
@@ -162,8 +163,12 @@ pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageE
         (Ok(()), _) => Ok(show::back(&created[0], "created")),
         (Err(error), Some(last)) if error.is_correctable() => {
             let (count, all, reason) = (created.len(), drafts.dates.len(), refusal_message(&error));
-            let alert = format!("Dates saved as drafts: {count} of {all}. This one may lack tickets. {reason}");
+            let alert = format!("Dates saved as drafts: {count} of {all}. {reason}");
             show::with_alert(&visit, last, error.status, alert).await
+        }
+        (Err(error), _) if error.field_errors.iter().any(|it| it.field == DAYS) => {
+            let message = "The copied day tickets are for days that this event lacks. Enter a later end, or create a new event instead";
+            shown.rejected(PageError::field(ENDS, "invalid", message))
         }
         (Err(error), _) => shown.rejected(error),
     }
@@ -193,6 +198,7 @@ async fn read(
         first.0["productionId"] = Value::Null;
     }
     let dates = dates(form, &first, &zone)?;
+    form.ask(saved.old_street(form))?;
     if let Some(like) = &shown.like {
         let plan =
             (!like.categories.is_empty()).then(|| json!({ "fromShowId": like.id, "isOtherEvent": is_new_event }));

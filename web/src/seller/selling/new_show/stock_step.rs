@@ -18,7 +18,7 @@ use crate::seller::selling::default_names::DefaultNames;
 use crate::seller::selling::details::{self, CAPACITY};
 use crate::seller::selling::show::own;
 use crate::ui::chrome::{Chrome, ok, page};
-use crate::ui::form::{Form, FormState};
+use crate::ui::form::{Edits, Form, FormState};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
@@ -68,11 +68,15 @@ async fn read(
     Ok(Ok(Drafts { categories, plan, ..Drafts::default() }))
 }
 
+fn saved_form(show: &Show) -> FormState {
+    FormState::of(&[(CAPACITY, &show.capacity.map(|capacity| capacity.0.to_string()).unwrap_or_default())])
+}
+
 /// `GET /sell/shows/{id}/stock`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
-    let capacity = show.capacity.map(|capacity| capacity.0.to_string()).unwrap_or_default();
-    ok(&StockPage::new(&visit, show, FormState::of(&[(CAPACITY, &capacity)])))
+    let form_state = saved_form(&show);
+    ok(&StockPage::new(&visit, show, form_state))
 }
 
 /// `POST /sell/shows/{id}/stock`
@@ -81,18 +85,21 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     if !form.get("more").is_empty() {
         return ok(&shown);
     }
-    match add(&visit, &shown.show, &form).await {
+    let edits = form.edits(&saved_form(&shown.show));
+    match add(&visit, &shown.show, &edits).await {
         Ok(None) => Ok(go(&format!("/sell{}/prices", shown.show.path()))),
         Ok(Some((preview, previewed))) => ok(&StockPage { preview: Some(preview), previewed, ..shown }),
         Err(error) if error.is_correctable() => {
-            (shown.form_state, shown.alert) = (form.refused(&error), refusal_message(&error));
+            (shown.form_state, shown.alert) = (edits.form.refused(&error), refusal_message(&error));
             page(error.status, &shown)
         }
         Err(error) => Err(error),
     }
 }
 
-async fn add(visit: &Visit, show: &Show, form: &Form) -> Result<Option<(Preview, String)>, PageError> {
+async fn add(visit: &Visit, show: &Show, edits: &Edits) -> Result<Option<(Preview, String)>, PageError> {
+    edits.check()?;
+    let form = &edits.form;
     let mut dates = coming_dates(visit, show).await?;
     dates.retain(Show::is_draft);
     dates.insert(0, show.clone());
@@ -105,7 +112,7 @@ async fn add(visit: &Visit, show: &Show, form: &Form) -> Result<Option<(Preview,
     }
     let capacity = details::capacity(form)?;
     for date in &dates {
-        if capacity.map(u64::from) != show.capacity.map(|capacity| capacity.0) {
+        if edits.has(CAPACITY) {
             visit.api.patch(format!("/api{}", date.path()), json!({ CAPACITY: capacity })).uncounted().send().await?;
         }
         tickets.stock(&visit.api, date).await?;

@@ -1,5 +1,8 @@
 //! Forms: the fields that were sent, and the form that is shown again if they were rejected.
 
+mod doubts;
+mod edits;
+
 use std::sync::Arc;
 
 use axum::body::Body;
@@ -14,6 +17,7 @@ use holdfast_language::t;
 use http::{HeaderMap, Uri, header};
 use xxhash_rust::xxh3::xxh3_64;
 
+pub use self::edits::{Edits, readable};
 use super::state::Pages;
 use super::visit::{Fields, Visit};
 use crate::client::api::query;
@@ -90,7 +94,7 @@ impl<const MAX: usize> Form<MAX> {
     /// Returns the URL of `page` with these fields in it, so that they are there again after a sign-in. Leaves them out
     /// if they are too long for a URL.
     pub fn carried_to(&self, page: &str, fields: &[&str]) -> String {
-        let carried = self.0.iter().filter(|(name, _)| fields.contains(&name.as_str()));
+        let carried = self.0.iter().filter(|(name, _)| name == edits::OPENED || fields.contains(&name.as_str()));
         let mut pairs: Vec<(&str, &str)> = carried.map(|(name, value)| (name.as_str(), value.trim())).collect();
         pairs.push((KEPT, TYPED));
         let carried = format!("{page}{}", query(&pairs));
@@ -173,23 +177,14 @@ impl FormState {
         values.iter().any(|(name, _)| name == KEPT).then_some(FormState { values, field_errors })
     }
 
-    /// Shows the saved value next to each field that differs from it.
-    pub fn add_change_errors(&mut self, saved: &FormState, fields: &[&str]) {
-        for name in fields {
-            if self.value(name) == saved.value(name) {
-                continue;
-            }
-            let message = match saved.value(name) {
-                "" => "Saved meanwhile: nothing.".to_string(),
-                value => format!("Saved meanwhile: {value}"),
-            };
-            self.field_errors.push(FieldError { message, field: name.to_string(), code: String::new() });
-        }
-    }
-
     /// Returns a form with these values and no error.
     pub fn of(values: &[(&str, &str)]) -> FormState {
         let values = values.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
+        FormState { values, field_errors: Vec::new() }
+    }
+
+    /// Like [`FormState::of`], for owned names and values.
+    pub fn of_owned(values: Vec<(String, String)>) -> FormState {
         FormState { values, field_errors: Vec::new() }
     }
 
