@@ -22,7 +22,7 @@ pub mod editors {
     pub struct Editors {
         /// Whether a write names the version that its editor has read. Without that, the check fails.
         pub uses_versions: bool,
-        /// The path of the draft. A cluster of version 5 has no shows, so it stays empty there.
+        /// The path of the draft.
         pub draft: OnceLock<String>,
     }
 
@@ -74,9 +74,8 @@ pub mod editors {
                     "currency": "USD",
                 });
                 let request = Request::Other { method: "POST", path: "/api/shows".into(), headers: Vec::new(), body };
-                if let Some(id) = editor.succeed(request).await.and_then(|response| response.id) {
-                    self.draft.get_or_init(|| format!("/api/shows/{id}"));
-                }
+                let id = editor.succeed(request).await?.id?;
+                self.draft.get_or_init(|| format!("/api/shows/{id}"));
                 Some(())
             })
         }

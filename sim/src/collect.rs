@@ -15,7 +15,6 @@ use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, BalanceFilter, Cursor, Page, SellerBalance};
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Node;
 use holdfast_raft::state::StateStore;
 use holdfast_services::payments::provider::Refund;
@@ -73,7 +72,7 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     let meta = peek(node, |state| Ok(state.meta().clone()))?;
     let is_reconciled = peek(node, |state| Ok(is_reconciled(state)? && knows_lost_refunds(state, world)?))?;
     let unheard = peek(node, |state| unheard_mishap(state, world))?;
-    let is_migrated = peek(node, |state| Ok(query::sales_are_recorded(state)))?;
+    let is_servable = node.is_servable();
     let for_people = peek(node, refunds_for_people)?;
     let has_failed_capture = peek(node, has_failed_capture)?;
     let first_open = peek(node, first_open_payment)?;
@@ -112,7 +111,7 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     if let Some(intent) = unheard {
         return Some(format!("the ledger has not followed the mishaps of {intent}"));
     }
-    if Feature::Shows.enabled(meta.version) && !is_migrated {
+    if !is_servable {
         return Some(format!("the migration is at {:?}", meta.shows.migration));
     }
     if let Some(user) = meta.guests_upto {
@@ -190,31 +189,17 @@ fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<Str
     if !world.env.has_mishaps {
         return Ok(None);
     }
-    let has_journals = Feature::Journal.enabled(state.meta().version);
     for (intent, line) in world.env.bank.lines().into_iter().filter(|(_, line)| line.mishap_ns.is_some()) {
         let Some(payment) = captured_payment(state, &intent, &line.order)? else {
-            match query::lost_charge(state, &intent)?.filter(|_| has_journals) {
+            match query::lost_charge(state, &intent)? {
                 Some(lost) if !has_heard(lost.journal(), lost.dispute, &line) => {
                     return Ok(Some(format!("{intent}: {lost:?}")));
                 }
                 _ => continue,
             }
         };
-        if has_journals {
-            match has_heard(payment.journal(), payment.dispute, &line) {
-                true => continue,
-                false => return Ok(Some(format!("{intent}: {:?}", payment.journal()))),
-            }
-        }
-        let Some(order) = query::order(state, payment.order)? else { continue };
-        let refunds = query::refunds_of_order(state, payment.order, &order)?;
-        let is_named = |at: usize| refunds.iter().any(|(_, it)| it.reference == Some(format!("re_{at}")));
-        let knows_all = line.refunds.iter().enumerate().all(|(at, refund)| refund.tag.is_some() || is_named(at));
-        let dispute = payment.dispute.map(DisputeStatus::from);
-        let has_sum = dispute == Some(DisputeStatus::Lost) || payment.refunded_minor == line.refunded_minor();
-        if !knows_all || !has_sum || dispute != line.dispute {
-            let (ours, theirs) = ((payment.refunded_minor, dispute), (line.refunded_minor(), line.dispute));
-            return Ok(Some(format!("{intent}: it has {ours:?} as refunded and disputed, the provider {theirs:?}")));
+        if !has_heard(payment.journal(), payment.dispute, &line) {
+            return Ok(Some(format!("{intent}: {:?}", payment.journal())));
         }
     }
     Ok(None)
@@ -238,9 +223,6 @@ fn has_heard(journal: Option<&Journal>, dispute: Option<Dispute>, line: &Line) -
 
 /// Reads the ledger's record of each captured charge, and what the operators' lists say about it.
 fn read_books(state: &State<StateStore>, evidence: &mut Evidence) -> Result<(), StoreError> {
-    if !Feature::Journal.enabled(state.meta().version) {
-        return Ok(());
-    }
     let owed = all(|after| query::refunds_owed(state, after, PAGE_ROWS_MAX))?;
     let troubled = all(|after| query::payments_troubled(state, after, PAGE_ROWS_MAX))?;
     for (intent, line) in evidence.charges.iter().filter(|(_, line)| line.captures > 0) {
@@ -277,7 +259,6 @@ pub async fn collect(world: &World) -> Evidence {
     let mut evidence = Evidence { charges, clocks_misled, ..Evidence::default() };
     world.archive_events(&world.statuses());
     let (archived, lost, clusters) = world.env.archive.all();
-    evidence.shows.migrated_index = world.env.archive.migrated_index();
     evidence.journals = world.env.archive.journals();
     evidence.payouts = world.env.archive.payouts();
     evidence.payouts.transfers = world.env.bank.transferred();

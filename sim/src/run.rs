@@ -165,6 +165,7 @@ async fn simulate(
 async fn begin(world: &World, teams: &[Team]) -> Result<Vec<JoinHandle<()>>, String> {
     let formed = world.wait_until(FORMING_MAX, World::is_formed).await;
     formed.ok_or_else(|| format!("no cluster has formed within {FORMING_MAX:?}"))?;
+    world.upgrade_old_data().await?;
     let mut firsts = Vec::new();
     for Team { workload, machines } in teams {
         let (own, clients, number) = (workload.clone(), world.clients.clone(), machines[0].0);

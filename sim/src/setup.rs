@@ -61,7 +61,8 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
     let mut machines = BTreeMap::new();
     let mut rng = stream(schedule.seed, "clocks");
     for number in 1..=schedule.nodes + 1 {
-        let machine = Machine::new(schedule.seed, number, schedule.cluster.founding_version());
+        let version = schedule.cluster.old_version.unwrap_or(schedule.cluster.founding_version());
+        let machine = Machine::new(schedule.seed, number, version);
         let offset_ms = rng.random_range(0..=2 * schedule.cluster.clock_offset_ms) as i64;
         machine.clock.jump(offset_ms - schedule.cluster.clock_offset_ms as i64);
         machines.insert(number, machine);

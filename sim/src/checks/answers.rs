@@ -87,9 +87,8 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::ListRequests => &[200],
             Request::RefuseRefund { .. } => &[200, 409],
             Request::Ban { .. } | Request::Unban { .. } => &[200],
-            // Below version 8, such a party joins, and loses its place later.
             Request::JoinWaitingList { quantity, .. } if is_too_many(*quantity) || is_above_locks(*quantity) => {
-                &[201, 400, 409]
+                &[400, 409]
             }
             Request::JoinWaitingList { .. } => &[201, 409],
             Request::PrivateSale(request) => request.statuses(),

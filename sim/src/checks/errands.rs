@@ -7,8 +7,17 @@ use super::evidence::Evidence;
 use crate::schedule::Schedule;
 
 /// The codes with which a node may respond 503. Any other server error is a bug.
-const UNAVAILABLE_CODES: [&str; 8] =
-    ["no_leader", "outcome_unknown", "overloaded", "removed", "stopping", "version", "not_caught_up", "outbox_full"];
+const UNAVAILABLE_CODES: [&str; 9] = [
+    "no_leader",
+    "not_ready",
+    "outcome_unknown",
+    "overloaded",
+    "removed",
+    "stopping",
+    "version",
+    "not_caught_up",
+    "outbox_full",
+];
 
 /// Whether a run follows scripts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

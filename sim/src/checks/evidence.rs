@@ -86,7 +86,7 @@ pub struct Evidence {
     pub reported_charges: BTreeSet<String>,
     /// The charges that the ledger has refunded as late or lost money.
     pub returned_charges: BTreeSet<String>,
-    /// What the ledger has of each captured charge at the end, by intent. Empty below version 8.
+    /// What the ledger has of each captured charge at the end, by intent.
     pub books: BTreeMap<String, ChargeEnd>,
     /// The states through which the journal of each payment has gone in each lineage.
     pub journals: Journals,
@@ -354,8 +354,6 @@ pub struct ShowEvidence {
     pub tickets: BTreeMap<String, ShowTicket>,
     /// The loose tickets with seats.
     pub listings: BTreeMap<String, ListingEnd>,
-    /// An index at which the migration had brought all tickets into shows. `None` if it has not.
-    pub migrated_index: Option<u64>,
     /// The listings of resales, each with the ticket that it replaces.
     pub resale_of: BTreeMap<String, String>,
 }

@@ -1,18 +1,14 @@
 //! Checks of loose tickets with seats: their open shows, one ticket for a seat, and edits while a buyer holds one.
 //!
-//! A ticket's events tell its seat at every log index. Tickets and orders from before the end of the migration are
-//! exempt from the rules about seats, because the versions before shows do not have them.
+//! A ticket's events tell its seat at every log index.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::{Evidence, ResaleStage, Row, Stage, Subject};
 use crate::clients::request::{Place, Request};
 
-/// Checks that after the migration every ticket is in the one show of its play, with its version unchanged.
+/// Checks that every ticket is in the one show of its play, and that a migration has left its version unchanged.
 pub fn migration(evidence: &Evidence) -> Vec<String> {
-    if evidence.shows.migrated_index.is_none() {
-        return Vec::new();
-    }
     let named: BTreeSet<&str> = evidence.calls.iter().flat_map(|call| call.request.names()).collect();
     let (mut show_of_play, mut play_of_show) = (BTreeMap::new(), BTreeMap::new());
     let mut wrong = Vec::new();
@@ -30,10 +26,6 @@ pub fn migration(evidence: &Evidence) -> Vec<String> {
         }
     }
     wrong
-}
-
-fn is_migrated(evidence: &Evidence, index: u64) -> bool {
-    evidence.shows.migrated_index.is_some_and(|migrated| index > migrated)
 }
 
 /// Returns the events of loose tickets with seats, each with its ticket and the seat, which a withdrawn ticket does not
@@ -72,7 +64,7 @@ pub fn seats(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();
     for (row, ticket, place) in moves(evidence) {
         let has_moved = places.insert(ticket, place) != Some(place);
-        let Some(place) = place.filter(|_| has_moved && is_migrated(evidence, row.index)) else { continue };
+        let Some(place) = place.filter(|_| has_moved) else { continue };
         if let Some((other, _)) = places.iter().find(|(other, held)| **other != ticket && **held == Some(place)) {
             wrong.push(format!("ticket {} got {place:?} at index {}, which ticket {other} has", row.entity, row.index));
         }
@@ -96,8 +88,8 @@ pub fn seats(evidence: &Evidence) -> Vec<String> {
 /// because of a change.
 pub fn seen_seats(evidence: &Evidence) -> Vec<String> {
     let mut places: BTreeMap<&str, Place> = BTreeMap::new();
-    // By order: the index of its lock, and the seats at that moment.
-    let mut locked: BTreeMap<&str, (u64, Vec<Option<Place>>)> = BTreeMap::new();
+    // By order: the seats at the moment of its lock.
+    let mut locked: BTreeMap<&str, Vec<Option<Place>>> = BTreeMap::new();
     let mut sold = BTreeSet::new();
     let mut wrong = Vec::new();
     for row in &evidence.events.rows {
@@ -110,8 +102,8 @@ pub fn seen_seats(evidence: &Evidence) -> Vec<String> {
             _ => continue,
         };
         let now: Vec<Option<Place>> = tickets.iter().map(|ticket| places.get(ticket.as_str()).copied()).collect();
-        let (locked_index, at_lock) = locked.entry(&row.entity).or_insert_with(|| (row.index, now.clone()));
-        if stage != Stage::Sold || !sold.insert(&row.entity) || !is_migrated(evidence, *locked_index) {
+        let at_lock = locked.entry(&row.entity).or_insert_with(|| now.clone());
+        if stage != Stage::Sold || !sold.insert(&row.entity) {
             continue;
         }
         for ((ticket, place), seen) in tickets.iter().zip(now).zip(&*at_lock) {

@@ -7,6 +7,7 @@ use super::evidence::Evidence;
 use super::lineages;
 use super::trading::Model;
 use crate::clients::history::Call;
+use crate::clients::listings::old_listings;
 use crate::clients::office::Office;
 use crate::clients::request::Request;
 use crate::world::bank::ChargeStatus;
@@ -174,6 +175,7 @@ fn tickets_at_most_once(evidence: &Evidence) -> Vec<String> {
         _ => 0..0,
     };
     let mut requested: BTreeSet<u64> = evidence.calls.iter().flat_map(seats).collect();
+    requested.extend(old_listings().map(|listing| listing.number));
     let loose = evidence
         .tickets
         .iter()

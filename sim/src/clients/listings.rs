@@ -16,6 +16,14 @@ const PLAYS: u32 = 2;
 const NEW_PERCENT: u32 = 20;
 /// The number of newest tickets that the seller edits.
 const EDITED: usize = 10;
+/// The number of tickets in old data.
+const OLD_LISTINGS: u32 = 24;
+
+/// Returns the tickets that a cluster with old data has from before its upgrade. Their numbers and plays are their own.
+pub fn old_listings() -> impl Iterator<Item = Listing> {
+    let place = |at| Place { play: PLAYS + at % PLAYS, seat: 1 + at / PLAYS };
+    (0..OLD_LISTINGS).map(move |at| Listing { number: NUMBERS_FROM / 2 + u64::from(at), place: place(at) })
+}
 
 /// Lists the first tickets, and then lists and moves tickets until closing.
 pub async fn list_and_move(mut seller: Client, shows: Shows) {

@@ -222,15 +222,13 @@ impl Office {
     /// their successes.
     pub fn statuses(&self) -> &'static [u16] {
         match self {
-            // It is rejected below the version with profiles.
-            Office::PutProfile => &[200, 409],
+            Office::PutProfile => &[200],
             Office::CreatePricedCategory { .. } => &[201],
             // Its code is taken from the second show on.
             Office::CreateDiscount { .. } => &[201, 409],
             Office::InviteStaff { .. } => &[201, 409],
             Office::RemoveStaff { .. } => &[204, 404],
             Office::AcceptInvitation { .. } => &[200, 404, 409, 410],
-            // A hold is also rejected below the version with holds.
             Office::Issue { .. } | Office::Hold { .. } => &[201, 400, 403, 409],
             Office::ConfirmHold { .. } => &[200, 403, 409],
             // This route of the original application rejects a stranger with 401.

@@ -56,7 +56,7 @@ impl PrivateSale {
         Wire { method, path: format!("/api/{path}"), body, keyed }
     }
 
-    /// Returns the possible statuses. A 409 also rejects a request below the version that has it.
+    /// Returns the possible statuses.
     pub fn statuses(&self) -> &'static [u16] {
         match self {
             PrivateSale::ReadAccount | PrivateSale::ListDeliveries | PrivateSale::Backdate { .. } => &[200],

@@ -39,7 +39,7 @@ pub async fn organise(mut organiser: Client, shows: Shows, trading: Option<Tradi
                 *organiser.shared().on_sale.lock() = Some(on_sale.clone());
                 watch(&mut organiser, on_sale, shows.standing, trading.as_ref()).await;
             }
-            // The cluster's version has no shows yet, or a response was lost.
+            // A response was lost.
             None => pause(&mut organiser, WATCH_MS).await,
         }
     }

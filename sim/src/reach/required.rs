@@ -14,7 +14,7 @@ const REQUESTS: &str = "authorize capture create_account create_intent email giv
 
 /// The services' reports, besides the steps of a payment.
 const REPORTS: &str = "/deployment /instances /lost-charges /lost-charges/in-transit /lost-charges/movements \
-    /lost-charges/refunded /lost-charges/report /orders/rejected-email /orders/withhold-email \
+    /orders/rejected-email /orders/withhold-email \
     /orders/withhold-news /payouts /problems \
     /progress /stage /test-emails /transfer-comparisons /users/link /webhooks /webhooks/disable";
 
@@ -38,14 +38,12 @@ const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket 
 /// The other steps that seeds need not reach, by their reason. The manual has the same table.
 pub const EXCEPTIONS: &[(&str, &str)] = &[
     (
-        "Only a cluster of an older version gets it",
-        "AskRefund EditTicket MoveShow PutCategory RecordAuthorized RecordDispute RecordExternalRefund RecordLostRefund \
-         RecordOutsideRefunds RecordProviderRefunds RecordRefundFailed RecordRefundPending RecordRefundResult \
-         RecordRefunded ReportLostCharge RequestRefund ReviseShow ReviseTaggedTicket ReviseTicket \
-         /lost-charges/refunded /lost-charges/report /payments/dispute /payments/late-money /payments/lost-refund \
-         /payments/outside-refunds /payments/provider-refunds /payments/refund-failed /payments/refund-pending \
-         /payments/refund-result /payments/refunded /payments/refunded-outside",
+        "Only the log of an older release has it",
+        "AskRefund EditTicket MoveShow PlaceAtStandardPrices PutCategory RecordAuthorized RecordDispute \
+         RecordExternalRefund RecordLostRefund RecordOutsideRefunds RecordProviderRefunds RecordRefundFailed \
+         RecordRefundPending RecordRefunded ReportLostCharge RequestRefund ReviseShow ReviseTaggedTicket ReviseTicket",
     ),
+    ("It needs a provider that refuses to list a charge's refunds", "RecordRefundResult /payments/refund-result"),
     (
         "It needs a restore between two steps of one payment or sale, which few seeds hit",
         "RecordChargeInTransit ResumeSale SettleLostCharge /lost-charges/in-transit",

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use holdfast_ledger::version::Versions;
+use holdfast_ledger::version::{FIRST, SERVED_MIN, Versions};
 use holdfast_raft::failpoint::Point;
 
 use super::{
-    BoxOffice, CALLERS_MAX, COPIES, DURATION_MS_MAX, Errands, FAULTS_MAX, FOUNDING_VERSION_MIN, FaultKind, Invalid,
-    LOSING_NODES_MIN, NODES_MAX, Pressing, Program, STEPS, Schedule, ScheduledFault, Scope, Shows, Target, Trading,
+    BoxOffice, CALLERS_MAX, COPIES, DURATION_MS_MAX, Errands, FAULTS_MAX, FaultKind, Invalid, LOSING_NODES_MIN,
+    NODES_MAX, Pressing, Program, STEPS, Schedule, ScheduledFault, Scope, Shows, Target, Trading,
 };
 
 /// The longest time of a message or a sync, in microseconds.
@@ -84,10 +84,14 @@ impl Schedule {
         );
         expect(self.cluster.snapshot_entries > 0, "cluster.snapshot_entries: above 0".into());
         expect(self.cluster.sweep_rows <= 1_000, "cluster.sweep_rows: at most 1000".into());
-        let versions = FOUNDING_VERSION_MIN..=Versions::SHIPPED.max;
+        let versions = SERVED_MIN..=Versions::SHIPPED.max;
         expect(
             versions.contains(&self.cluster.founding_version()),
             format!("cluster.version: {} to {}", versions.start(), versions.end()),
+        );
+        expect(
+            self.cluster.old_version.is_none_or(|version| (FIRST..SERVED_MIN).contains(&version)),
+            format!("cluster.old_version: {FIRST} to {}", SERVED_MIN - 1),
         );
         wrong.extend(self.cluster.knobs.problems());
         wrong.extend(work.shows.iter().flat_map(Shows::problems));

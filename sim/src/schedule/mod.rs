@@ -24,7 +24,7 @@ use std::fmt;
 use std::time::Duration;
 
 use holdfast_ledger::planted::Bug;
-use holdfast_ledger::version::{Feature, Version, Versions};
+use holdfast_ledger::version::{Version, Versions};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -48,8 +48,6 @@ pub const CALLERS_MAX: u32 = 1_000;
 pub const LOSING_NODES_MIN: u32 = 3;
 /// The longest run, in milliseconds of virtual time.
 pub const DURATION_MS_MAX: u64 = 24 * 3_600_000;
-/// The oldest version at which a cluster can be founded: the last one without shows.
-pub const FOUNDING_VERSION_MIN: Version = Feature::Shows.since() - 1;
 /// The interval of heartbeats, in milliseconds, unless the schedule has another.
 pub const HEARTBEAT_MS: u64 = 100;
 
@@ -235,6 +233,10 @@ pub struct Cluster {
     /// above it, and the newer build knows the next one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<Version>,
+    /// If set, a build that knows only this version, which is no longer served, founds the cluster and gets tickets.
+    /// The nodes then get the older build, and raise that data by themselves, before the clients begin.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub old_version: Option<Version>,
     /// The interval of heartbeats, in milliseconds; by default [`HEARTBEAT_MS`]. The election timeout grows with it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub heartbeat_ms: Option<u64>,

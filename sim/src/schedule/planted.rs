@@ -42,7 +42,7 @@ traps! {
     ElectWithoutQuorum in "false-evidence-at-each-follower" by "observer",
     LeaseStaysDropped in "false-evidence-at-each-follower" by "observer",
     ForgetFirstAttempt in "retries-find-no-leader" by "503 codes",
-    AdoptSkipsAtCursor in "tickets-become-shows-while-leaders-die" by "migration",
+    AdoptSkipsAtCursor in "old-data-is-raised-while-the-leader-dies" by "migration",
     SeatIndexSkipsEdit in "seats-are-edited-while-locked" by "seats",
     PayAfterUnseenEdit in "seats-are-edited-while-locked" by "seen seats",
     ReinstateBeyondCapacity in "late-payments-for-a-full-show" by "capacity",

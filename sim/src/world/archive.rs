@@ -34,8 +34,6 @@ struct Archived {
     lost: Vec<Row>,
     /// The last index that was read.
     index: u64,
-    /// The first index at which all tickets were seen to be in their shows.
-    migrated_index: Option<u64>,
     /// The cluster of each lineage, as events' ids name it.
     clusters: BTreeMap<u16, String>,
     prober: Prober,
@@ -53,10 +51,6 @@ impl Archive {
         let after = archived.rows.last().map_or(0, |row| row.seq);
         if let Some(lineage) = peek(node, |state| Ok(state.meta().lineage)) {
             archived.clusters.entry(lineage).or_insert_with(|| format!("{:032x}", status.cluster_id));
-        }
-        if archived.migrated_index.is_none() {
-            let migrated = peek(node, |state| Ok(query::shows_are_ready(state).then_some(state.meta().index)));
-            archived.migrated_index = migrated.flatten();
         }
         let Archived { clusters, prober, journals, payouts, .. } = &mut *archived;
         let read = |state: &State<StateStore>| {
@@ -104,10 +98,6 @@ impl Archive {
         self.0.lock().prober.probes.clone()
     }
 
-    pub fn migrated_index(&self) -> Option<u64> {
-        self.0.lock().migrated_index
-    }
-
     /// Continues from this entry and event. Later events are lost.
     pub fn go_back(&self, index: u64, event_seq: u64) {
         let mut archived = self.0.lock();
@@ -117,7 +107,6 @@ impl Archive {
         archived.index = index;
         archived.payouts.recorded.retain(|seq, _| *seq <= event_seq);
         archived.prober.probes.retain(|probe| probe.index <= index);
-        archived.migrated_index.take_if(|migrated| *migrated > index);
     }
 }
 

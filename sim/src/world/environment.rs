@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU32, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU16, AtomicU32, Ordering};
 use std::time::Duration;
 
 use holdfast_ledger::version::{Version, Versions};
@@ -54,7 +54,7 @@ pub struct Machine {
     /// The number of times that it has died.
     pub deaths: AtomicU32,
     /// The highest version that the older build knows.
-    older_version: Version,
+    older_version: AtomicU8,
     /// The backup from which the machine has to create a new cluster.
     backup: Mutex<Option<Arc<Backup>>>,
 }
@@ -70,7 +70,7 @@ impl Machine {
             is_upgraded,
             peer_port: PEER_PORT.into(),
             deaths: AtomicU32::new(0),
-            older_version,
+            older_version: older_version.into(),
             backup: Mutex::default(),
         }
     }
@@ -89,9 +89,14 @@ impl Machine {
         self.backup.lock().take();
     }
 
+    /// Replaces the older build, from the machine's next start on.
+    pub fn install(&self, older_version: Version) {
+        self.older_version.store(older_version, Ordering::Relaxed);
+    }
+
     /// Returns the versions that the machine's build knows.
     pub fn versions(&self) -> Versions {
-        let max = self.older_version + Version::from(self.is_upgraded.load(Ordering::Relaxed));
+        let max = self.older_version.load(Ordering::Relaxed) + Version::from(self.is_upgraded.load(Ordering::Relaxed));
         Versions { max, ..Versions::SHIPPED }
     }
 

@@ -4,7 +4,7 @@
 //! observer runs alongside them, and compares every state with those of other machines.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use holdfast_api::{App, PasswordCost, SigningKey};
@@ -51,14 +51,15 @@ pub async fn run(env: Arc<Environment>, number: u32) {
         Ok(endpoint) => endpoint,
         Err(error) => return env.stopped(number, format!("cannot listen for clients: {error}")),
     };
-    tokio::spawn(app.clone().run_rooms());
-    if env.probes_links {
-        tokio::spawn(app.clone().run_link_monitor());
-    }
+    let is_serving = Arc::new(AtomicBool::new(false));
+    tokio::spawn(begin_serving(env.clone(), number, node.clone(), app.clone(), is_serving.clone()));
     let (checking, member, router) = (env.clone(), node.clone(), holdfast_api::router(app));
-    let respond = move |call| super::read_times::respond(checking.clone(), member.clone(), router.clone(), call);
+    let respond = move |call| {
+        let response = super::read_times::respond(checking.clone(), member.clone(), router.clone(), call);
+        let is_serving = is_serving.load(Ordering::Relaxed);
+        async move { if is_serving { response.await } else { rpc::not_ready() } }
+    };
     rpc::serve(&endpoint, node.clone(), respond);
-    tokio::spawn(register(node.clone(), signing_key(env.seed, number).register()));
     tokio::spawn(relay(env.clone(), number, node.clone()));
     tokio::spawn(observe(env.clone(), number, node.clone()));
     if let Some(interval) = env.archive_interval {
@@ -68,6 +69,18 @@ pub async fn run(env: Arc<Environment>, number: u32) {
     env.live.lock().insert(number, node);
     let fault = fatal.await;
     env.stopped(number, fault.to_string());
+}
+
+/// Raises old data, and then publishes the machine's key and lets clients in.
+async fn begin_serving(env: Arc<Environment>, number: u32, node: Node, app: App, is_serving: Arc<AtomicBool>) {
+    let waits = |reason: &str| env.trace.note(format_args!("n{number} does not serve yet: {reason}"));
+    node.become_servable(|| std::future::ready(Ok(())), waits).await;
+    is_serving.store(true, Ordering::Relaxed);
+    tokio::spawn(app.clone().run_rooms());
+    if env.probes_links {
+        tokio::spawn(app.run_link_monitor());
+    }
+    register(node, signing_key(env.seed, number).register()).await;
 }
 
 async fn start(env: &Arc<Environment>, number: u32) -> Result<Node, String> {

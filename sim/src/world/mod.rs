@@ -33,6 +33,7 @@ mod machine;
 pub mod members;
 pub mod network;
 pub mod observer;
+mod old_data;
 mod operator;
 mod points;
 mod preference;

@@ -32,7 +32,7 @@ pub struct HttpCall {
 }
 
 /// A node's response.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HttpResponse {
     pub status: u16,
     pub log_index: Option<u64>,
@@ -128,6 +128,11 @@ pub fn serve<Response: Future<Output = HttpResponse> + Send + 'static>(
         let node = node.clone();
         async move { node.propose(submitted).await }
     });
+}
+
+/// Returns the response of a node that is not [servable](Node::is_servable) yet.
+pub(super) fn not_ready() -> HttpResponse {
+    HttpResponse { status: 503, body: r#"{"errors":[{"code":"not_ready"}]}"#.into(), ..HttpResponse::default() }
 }
 
 pub(super) async fn answer(node: Node, router: Router, call: HttpCall) -> HttpResponse {

@@ -37,7 +37,6 @@ impl Run {
 
     fn sharing(capacity: Option<u32>) -> Run {
         let mut run = Run(Evidence::default());
-        run.0.shows.migrated_index = Some(0);
         let labels = |last: u32| (1..=last).map(|seat| seat.to_string()).collect();
         let segments = vec![
             Segment { row: "b".into(), seats: labels(7), rank: 1 },
@@ -215,10 +214,7 @@ fn a_claim_without_the_link_is_seen() {
 fn two_tickets_for_one_seat_are_seen() {
     let two = || Run::new().seat("t1", 1).seat("t2", 2);
     assert_eq!(two().seat("t1", 3).seat("t2", 1).failing(), NONE);
-    let mut same = two().seat("t2", 1);
-    assert_eq!(same.failing(), ["seats"]);
-    same.0.shows.migrated_index = Some(same.index());
-    assert_eq!(same.failing(), NONE, "duplicates from before the migration stay valid");
+    assert_eq!(two().seat("t2", 1).failing(), ["seats"]);
     let list = |seat| Request::ListSeat { listing: Listing { number: 1, place: Place { play: 0, seat } } };
     assert_eq!(two().reject(list(2), "seat_taken").failing(), NONE);
     assert_eq!(two().reject(list(3), "seat_taken").failing(), ["seats"]);

@@ -134,7 +134,7 @@ fn requested(evidence: &Evidence, model: &Model) -> Vec<String> {
     for (id, refund) in as_owed(model) {
         let is_requested = |line: &str| requests.iter().any(|request| may_refund(request, refund, line));
         let has_cause = match refund.cause {
-            // It began at the provider, or before version 7.
+            // It began at the provider.
             _ if model.refunds[id].0.kind == "refund:recorded" => true,
             Cause::Tickets => refund.lines.iter().all(|(ticket, _)| is_requested(ticket)),
             Cause::Amount => {

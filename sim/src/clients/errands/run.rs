@@ -160,8 +160,7 @@ impl<'a> ErrandRun<'a> {
         let (path, body) = (fill(step.path, &self.variables)?, fill(step.body, &self.variables)?);
         self.keys += 1;
         let key = format!("{}-{}", self.variables["n"], if step.shares_key() { 0 } else { self.keys });
-        let headers = step.has_old_meaning().then(|| ("holdfast-version".into(), "0.3".into())).into_iter().collect();
-        Some(HttpCall { idempotency_key: Some(key), headers, ..self.call(step.actor, step.method, &path, body) })
+        Some(HttpCall { idempotency_key: Some(key), ..self.call(step.actor, step.method, &path, body) })
     }
 
     fn call(&self, actor: &str, method: &str, path: &str, body: String) -> HttpCall {

@@ -8,7 +8,6 @@
 //! | `ann ~POST /shows {…}` | It may be rejected. Any other step must succeed, unless its time has run out. |
 //! | `ann ?GET /orders => /status="complete"` | It is repeated until the response has this value. Of a list, the step takes any row that has it. |
 //! | `ann @POST /shows {…}` | It is sent under the idempotency key that all such steps of the errand share. |
-//! | `ann ^POST /shows {…}` | It is sent with the meaning of release 0.3. |
 //! | `use show` | The steps of `sim/errands/setups.txt` below the comment `# show`. |
 //!
 //! Each run of an errand has new accounts, and `$ann` is Ann's id. `operator` has an operator's role, `guest` is a guest,
@@ -17,7 +16,7 @@
 use std::collections::BTreeMap;
 
 const SETUPS: &str = include_str!("../../../errands/setups.txt");
-const MARKS: [char; 5] = ['!', '~', '?', '@', '^'];
+const MARKS: [char; 4] = ['!', '~', '?', '@'];
 
 /// The steps of one errand.
 pub(super) type Errand = Vec<Step>;
@@ -51,10 +50,6 @@ impl Step {
 
     pub fn shares_key(&self) -> bool {
         self.marks.contains('@')
-    }
-
-    pub fn has_old_meaning(&self) -> bool {
-        self.marks.contains('^')
     }
 }
 

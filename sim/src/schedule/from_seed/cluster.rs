@@ -33,6 +33,7 @@ pub(super) fn draw(seed: u64, nodes: u32, world: WorldKind) -> Cluster {
         sweep_rows: sometimes(rng, 0.6, 1..=10),
         archive_ms: 0,
         version: None,
+        old_version: None,
         heartbeat_ms: None,
         election_timeout_ms: None,
         services: None,

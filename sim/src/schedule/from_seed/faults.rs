@@ -5,6 +5,7 @@
 
 use std::ops::RangeInclusive;
 
+use holdfast_ledger::version::SERVED_MIN;
 use holdfast_raft::failpoint::Point;
 use rand::RngExt;
 use rand::rngs::SmallRng;
@@ -13,7 +14,7 @@ use rand::seq::IndexedRandom;
 use super::{WorldKind, push};
 use crate::random::{magnitude, sometimes, stream};
 use crate::schedule::families::{Dice, FAMILIES, Family};
-use crate::schedule::{FOUNDING_VERSION_MIN, FaultKind, LOSING_NODES_MIN, Program, STEPS, Schedule, Target};
+use crate::schedule::{FaultKind, LOSING_NODES_MIN, Program, STEPS, Schedule, Target};
 
 /// The time for the clients to sign up, in milliseconds.
 pub(super) const QUIET_MS: u64 = 200;
@@ -158,15 +159,13 @@ pub(super) fn add_new_keys(schedule: &mut Schedule, count: u32) {
 
 /// Lets some clusters grow from one machine, and upgrades others.
 fn add_course(rng: &mut SmallRng, schedule: &mut Schedule) {
-    let (half_ms, work) = (schedule.duration_ms / 2, &mut schedule.workload);
+    let (half_ms, work) = (schedule.duration_ms / 2, &schedule.workload);
     let course = rng.random_range(0..100);
-    let migrates = course >= 70 && work.shows.is_some() && work.box_office.is_none();
-    if migrates {
-        schedule.cluster.version = Some(FOUNDING_VERSION_MIN);
-        // The checks of the provider's mishaps need the records of refunds that only version 7 keeps.
-        work.trading.iter_mut().for_each(|trading| trading.mishap_ms = 0);
+    let is_last_release = course >= 70 && work.shows.is_some() && work.box_office.is_none();
+    if is_last_release {
+        schedule.cluster.version = Some(SERVED_MIN);
     }
-    if migrates || course >= 90 {
+    if is_last_release || course >= 90 {
         add_upgrade(rng, schedule);
     } else if course < 8 && schedule.nodes >= LOSING_NODES_MIN {
         schedule.founders = 1;

@@ -1,6 +1,7 @@
 //! Short seeds for one or two features. Each starts near its conflict: a room that is opening, a show that is nearly
 //! full, a seller with money due.
 
+use holdfast_ledger::version::{FIRST, SERVED_MIN};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use rand::seq::IndexedRandom;
@@ -8,10 +9,7 @@ use rand::seq::IndexedRandom;
 use super::faults::{self, QUIET_MS};
 use super::{WorldKind, push};
 use crate::random::{sometimes, stream};
-use crate::schedule::{
-    BoxOffice, Errands, FOUNDING_VERSION_MIN, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target,
-    Trading,
-};
+use crate::schedule::{BoxOffice, Errands, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target, Trading};
 
 /// Changes the workload, and adds the faults without which the conflict is rare.
 type Prepare = fn(&mut SmallRng, &mut Schedule);
@@ -53,7 +51,7 @@ enum Group {
     Typed,
     /// It needs three nodes.
     Rooms,
-    /// It needs an old version, which lacks the other features.
+    /// It begins with old data.
     Migration,
     /// The models of the typed clients do not know what errands do.
     Scripted,
@@ -156,12 +154,11 @@ fn edited_seats(rng: &mut SmallRng, schedule: &mut Schedule) {
 
 fn migration(rng: &mut SmallRng, schedule: &mut Schedule) {
     plain_sale(rng, &mut schedule.workload, 2);
-    // Some migrations take several entries.
-    let listings = if rng.random() { 8 } else { rng.random_range(110..=130) };
-    schedule.workload.shows = Some(Shows { fans: 1, standing: 4, listings, edit_ms: 200, ..Shows::default() });
+    schedule.workload.shows = Some(Shows { fans: 1, standing: 4, listings: 8, edit_ms: 200, ..Shows::default() });
     (schedule.workload.operator_ms, schedule.workload.after_sale_ms) = (200, 300);
     schedule.workload.refund_requests_percent = 50;
-    schedule.cluster.version = Some(FOUNDING_VERSION_MIN);
+    schedule.cluster.old_version = Some(rng.random_range(FIRST..SERVED_MIN));
+    schedule.cluster.version = Some(SERVED_MIN);
     faults::add_upgrade(rng, schedule);
 }
 

@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use super::*;
 use crate::schedule::families::FAMILIES;
-use crate::schedule::{DURATION_MS_MAX, FOUNDING_VERSION_MIN, NODES_MAX};
+use crate::schedule::{DURATION_MS_MAX, NODES_MAX};
 
 fn schedules(seeds: u64) -> Vec<Schedule> {
     (0..seeds).map(|seed| from_seed(seed, Size::default())).collect()
@@ -46,7 +46,7 @@ fn each_feature_is_on_in_some_seeds_and_off_in_others() {
         ("discount", |it| it.workload.box_office.as_ref().is_some_and(|venue| venue.discount_limit > 0)),
         ("errands", |it| it.workload.errands.is_some()),
         ("after sale", |it| it.workload.after_sale_ms > 0),
-        ("migration", |it| it.cluster.version == Some(FOUNDING_VERSION_MIN)),
+        ("migration", |it| it.cluster.old_version.is_some()),
         ("growth", |it| it.founders == 1),
         ("archive", |it| it.cluster.archive_ms > 0),
         ("knobs", |it| !it.cluster.knobs.is_empty()),

@@ -52,8 +52,7 @@ const STEP_MS_MAX: u64 = 60;
 const SLOW_STEP_MS_MAX: u64 = 9_000;
 /// The caller of every second slow step gives up within this time, in milliseconds.
 const CALLERS_TIMEOUT_MS_MAX: u64 = 2_000;
-/// The start of a charge's id, as at the sandbox. Below version 6 the payments service takes any other id for Stripe's,
-/// and then takes no more steps at a bank with play money.
+/// The start of a charge's id, as at the sandbox.
 const INTENT_PREFIX: &str = "pi_sandbox_";
 /// The code for an unknown charge.
 const MISSING: &str = "resource_missing";
