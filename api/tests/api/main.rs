@@ -19,6 +19,7 @@ mod events;
 mod gates;
 mod guides;
 mod holds;
+mod idempotency_hashes;
 mod ignored_fields;
 mod imports;
 mod issued_orders;
