@@ -11,9 +11,9 @@ use holdfast_ledger::identity::words;
 use holdfast_ledger::limits::SECTION_WORD_BYTES_MIN;
 
 /// Stop words, which say nothing about a show.
-pub const FILLERS: [&str; 14] =
+const FILLERS: [&str; 14] =
     ["a", "and", "at", "for", "game", "in", "of", "on", "the", "ticket", "tickets", "v", "versus", "vs"];
-pub const MONTHS: [&str; 12] = [
+const MONTHS: [&str; 12] = [
     "january",
     "february",
     "march",
@@ -27,14 +27,14 @@ pub const MONTHS: [&str; 12] = [
     "november",
     "december",
 ];
-pub const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 /// The maximum number of words of a search that are used.
 const WORDS_MAX: usize = 8;
 /// A longer word of a search is cut to this many characters, and still matches the word that it begins.
 const WORD_CHARACTERS_MAX: usize = 40;
 /// In shorter words, a wrong letter makes another word.
 const TYPO_CHARACTERS_MIN: usize = 4;
-pub const INITIALS_MAX: usize = 3;
+const INITIALS_MAX: usize = 3;
 
 /// The words of a search.
 pub struct Search {
@@ -126,7 +126,7 @@ fn is_month_or_weekday(word: &str) -> bool {
 }
 
 /// Returns whether two words differ in at most one character, or by one transposition.
-pub fn is_almost(one: &str, other: &str) -> bool {
+fn is_almost(one: &str, other: &str) -> bool {
     // One character has at most four bytes.
     if one.len().abs_diff(other.len()) > 4 {
         return false;

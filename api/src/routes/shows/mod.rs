@@ -11,7 +11,7 @@ mod details;
 mod dry_run;
 mod jobs;
 mod list;
-pub mod matching;
+mod matching;
 mod moved_seats;
 pub mod offers;
 pub mod orders;
