@@ -107,41 +107,51 @@ async fn a_picture_replaces_the_poster() {
     organiser.get(public).await.is(200).has(" poster\"");
 }
 
-/// Returns the form of a theatre on three nights: 500 seats at three prices, and standing tickets.
+/// Returns the first form of a theatre on three nights.
 fn theatre(name: &str) -> Vec<(&str, &str)> {
     let dates = [("date0", "2031-04-11T19:30"), ("date1", "2031-04-12T14:00"), ("refundsUntil", "10080")];
+    [&details(name, "2031-04-10T19:30")[..], &dates].concat()
+}
+
+/// Returns its second form: 500 seats at three prices, and standing tickets.
+fn hall() -> Vec<(&'static str, &'static str)> {
     let standing = [("quantity0", "2,000"), ("kindPrice0", "12,50")];
     let front = [("section0", "Stalls"), ("rows0", "A–F"), ("seats0", "1–25"), ("seatPrice0", "58")];
     let back = [("section1", "Stalls"), ("rows1", "G-M"), ("seats1", "1-12 | 13-25"), ("seatPrice1", "46")];
     let circle = [("section2", "Circle"), ("rows2", "A-G"), ("seats2", "1-25 from the centre"), ("seatPrice2", "0")];
-    [&details(name, "2031-04-10T19:30")[..], &dates, &standing, &front, &back, &circle].concat()
+    [&standing[..], &front, &back, &circle].concat()
 }
 
-/// Creates the drafts of [`theatre`]. Returns their organiser, and their page of the first.
+/// Creates the drafts of [`theatre`] with the tickets of [`hall`]. Returns their organiser, and their page of the first.
 async fn three_nights(name: &str) -> (Browser, String) {
     let (organiser, _) = Browser::signed_up().await;
-    let preview = organiser.submit(NEW, NEW, &theatre(name)).await.is(200).has("500 seats on each date");
-    let created = organiser.answer(preview, NEW, &theatre(name)).await.is(303).location;
-    (organiser, created.replace("?done=created", ""))
+    let manage = organiser.submit(NEW, NEW, &theatre(name)).await.is(303).location.replace("?done=created", "");
+    let stock = format!("{manage}/stock");
+    let preview = organiser.submit(&stock, &stock, &hall()).await.is(200).has("500 seats on each date");
+    organiser.answer(preview, &stock, &hall()).await.is(303);
+    (organiser, manage)
 }
 
 #[tokio::test(start_paused = true)]
-async fn one_form_puts_a_theatre_on_sale_for_three_nights() {
+async fn two_forms_put_a_theatre_on_sale_for_three_nights() {
     let (organiser, _) = Browser::signed_up().await;
     let mut png = Cursor::new(Vec::new());
     image::RgbImage::new(320, 180).write_to(&mut png, image::ImageFormat::Png).unwrap();
     let incomplete = organiser.upload(NEW, png.get_ref()).await.is(400).has("Your picture is kept");
-    let mut typed = [theatre("Tempest"), vec![("noResale", "yes")]].concat();
+    let typed = [theatre("Tempest"), vec![("noResale", "yes")]].concat();
     let longer = organiser.answer(incomplete, NEW, &[&typed[..], &[("more", "dates")]].concat()).await.is(200);
-    let first = organiser.answer(longer.has("name=\"date2\"").has("value=\"G-M\""), NEW, &typed).await.is(200);
-    let first =
-        first.has("Stalls A–F</bdi>: 150 at £58.00").has("Stalls, row G</bdi>: 1 2 3 4 5 6 7 8 9 10 11 12 | 13");
-    typed.insert(0, ("seatPrice1", "47"));
-    let second = organiser.answer(first, NEW, &typed).await.is(200).has("175 at £47.00");
+    let form = longer.has("name=\"date2\"").has("value=\"2031-04-12T14:00\"").form(NEW);
     organiser.get("/sell").await.is(200).has("You sell nothing yet");
-    let form = second.form(NEW);
     let manage = organiser.post(NEW, &filled(&form, &typed)).await.is(303).location;
     assert_eq!(organiser.post(NEW, &filled(&form, &typed)).await.is(303).location, manage, "a form counts once");
+
+    let stock = manage.replace("?done=created", "/stock");
+    let first = organiser.submit(&stock, &stock, &hall()).await.is(200);
+    let first =
+        first.has("Stalls A–F</bdi>: 150 at £58.00").has("Stalls, row G</bdi>: 1 2 3 4 5 6 7 8 9 10 11 12 | 13");
+    let dearer = [vec![("seatPrice1", "47")], hall()].concat();
+    let second = organiser.answer(first, &stock, &dearer).await.is(200).has("175 at £47.00");
+    organiser.answer(second, &stock, &dearer).await.is(303);
 
     let draft = organiser.get(&manage).await.is(200).has("Publish all 3 dates");
     let (others, manage) = (draft.after("name=\"also\" value=\""), manage.replace("?done=created", ""));
@@ -166,21 +176,28 @@ async fn one_form_puts_a_theatre_on_sale_for_three_nights() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_wrong_line_of_tickets_is_named_and_nothing_is_created() {
+async fn a_wrong_line_is_named_and_nothing_is_created() {
     let (organiser, _) = Browser::signed_up().await;
+    for (field, value) in [("date1", "2031-04-11T19:30"), ("currency", "XY")] {
+        let typed = [vec![(field, value)], theatre("Cymbeline")].concat();
+        organiser.submit(NEW, NEW, &typed).await.is(400).has(&format!("id=\"{field}-error\""));
+    }
+    organiser.submit(NEW, NEW, &[theatre("Cymbeline"), hall()].concat()).await.is(400).has("in its second step");
+    organiser.get("/sell").await.is(200).has("You sell nothing yet");
+
+    let (organiser, manage) = draft("Cymbeline").await;
+    let stock = format!("{manage}/stock");
     for (field, value, named) in [
-        ("date1", "2031-04-11T19:30", "date1"),
         ("rows1", "F-M", "seats1"),
         ("seats2", "", "seats2"),
         ("seatPrice0", "€58", "seatPrice0"),
         ("quantity0", "2,5", "quantity0"),
         ("kind0", "circle", "kind0"),
-        ("currency", "XY", "currency"),
     ] {
-        let typed = [vec![(field, value)], theatre("Cymbeline")].concat();
-        organiser.submit(NEW, NEW, &typed).await.is(400).has(&format!("id=\"{named}-error\"")).has("value=\"A–F\"");
+        let rejected = organiser.submit(&stock, &stock, &[vec![(field, value)], hall()].concat()).await.is(400);
+        rejected.has(&format!("id=\"{named}-error\"")).has("value=\"A–F\"");
     }
-    organiser.get("/sell").await.is(200).has("You sell nothing yet");
+    organiser.get(&stock).await.is(200).has_not("The draft has");
 }
 
 #[tokio::test(start_paused = true)]

@@ -19,18 +19,22 @@ fn play(name: &str) -> Vec<(&str, &str)> {
         [("name", name), ("venue", "Corn Exchange"), ("city", "Newbury"), ("timeZone", "UK"), ("currency", "gbp")];
     let dates = [("startsAt", "2031-02-07T19:30"), ("date0", "2031-02-08T14:30"), ("date1", "2031-02-08T19:30")];
     let times = [("doorsAt", "2031-02-07T18:45"), ("endsAt", "2031-02-07T22:00"), ("saleStartsAt", "2020-11-01T10:00")];
-    let stalls = [("section0", "Stalls"), ("rows0", "A-B"), ("seats0", "1-6"), ("seatPrice0", "32")];
-    let boxes =
-        [("section1", "Box"), ("rows1", "A"), ("seats1", "1-2"), ("seatPrice1", "12"), ("seatPrice1Only", "yes")];
-    let more =
-        [("seatPrice0Named0", "24"), ("taxRate", "20 %"), ("address", "Market Place"), ("organiserName", "Players")];
-    [&about[..], &dates, &times, &stalls, &boxes, &more].concat()
+    let more = [("taxRate", "20 %"), ("address", "Market Place"), ("organiserName", "Players")];
+    [&about[..], &dates, &times, &more].concat()
 }
 
-/// Sends the first form and confirms its preview. Returns the organiser's page of the first date.
+/// Sends the first form, and gives its dates stalls with a reduced price, and a box. Returns the organiser's page of the
+/// first date.
 async fn create(organiser: &Browser, typed: &[(&str, &str)]) -> String {
-    let preview = organiser.submit(NEW, NEW, typed).await.is(200);
-    organiser.answer(preview, NEW, typed).await.is(303).location.replace("?done=created", "")
+    let manage = organiser.submit(NEW, NEW, typed).await.is(303).location.replace("?done=created", "");
+    let (stock, prices) = (format!("{manage}/stock"), format!("{manage}/prices"));
+    let stalls = [("section0", "Stalls"), ("rows0", "A-B"), ("seats0", "1-6"), ("seatPrice0", "32")];
+    let boxes = [("section1", "Box"), ("rows1", "A"), ("seats1", "1-2"), ("seatPrice1", "42")];
+    let preview = organiser.submit(&stock, &stock, &[stalls, boxes].concat()).await.is(200);
+    organiser.answer(preview, &stock, &[stalls, boxes].concat()).await.is(303);
+    let reduced = format!("reduced-{}", organiser.get(&prices).await.after("name=\"reduced-"));
+    organiser.submit(&prices, &format!("{prices}/save"), &[ALL, (&reduced, "24")]).await.is(303);
+    manage
 }
 
 async fn json_of(browser: &Browser, path: &str) -> Value {
@@ -56,23 +60,20 @@ async fn publish_all(organiser: &Browser, manage: &str) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn one_card_has_the_dates_of_one_production_with_the_prices_of_the_first_form() {
+async fn one_card_has_the_dates_of_one_production_with_their_prices() {
     let world = World::fresh().await;
     let ((organiser, _), visitor) = (Browser::signed_up_at(&world.url).await, Browser::at(&world.url));
-    for (field, value) in [("taxRate", "a lot"), ("seatPrice0Named0", "half"), ("endsAt", "2031-02-07T19:00")] {
+    for (field, value) in [("taxRate", "a lot"), ("endsAt", "2031-02-07T19:00")] {
         let typed = [vec![(field, value)], play("Earnest")].concat();
-        let mut page = organiser.submit(NEW, NEW, &typed).await;
-        if page.status == 200 {
-            page = organiser.answer(page, NEW, &typed).await;
-        }
+        let page = organiser.submit(NEW, NEW, &typed).await;
         page.is(400).has(&format!("id=\"{field}-error\""));
     }
     let manage = create(&organiser, &play("Earnest")).await;
     publish_all(&organiser, &manage).await;
     for date in dates(&organiser, &manage).await.as_array().unwrap() {
-        let [stalls, boxes] = [0, 1].map(|at| &date["categories"][at]);
+        let stalls = &date["categories"][0];
         assert_eq!((&stalls["prices"][0]["name"], &stalls["prices"][0]["price"]), (&json!("Reduced"), &json!(24)));
-        assert_eq!((&stalls["taxRate"], &boxes["byNameOnly"]), (&json!("20"), &json!(true)), "{date}");
+        assert_eq!(stalls["taxRate"], "20", "{date}");
     }
 
     let namesake =

@@ -50,7 +50,7 @@ async fn a_guest_pays_with_an_address_and_later_makes_an_account() {
     let typo = typo.has("id=\"email-error\"").has("value=\"me@nowhere\"");
     guest.answer(typo, &pay, &[("token", "tok_visa"), ("email", &email)]).await.is(303);
     guest.get(&order).await.is(200).has("The tickets are yours").has("Show both tickets");
-    guest.get(&format!("{order}/door.html")).await.is(200);
+    guest.get(&format!("/my/tickets{}/tickets.pdf", order.trim_start_matches("/orders"))).await.is(200);
     assert_eq!(guest.get("/sell").await.is(303).location, "/auth/signin?next=%2Fsell");
     guest.get("/auth/signin").await.is(200).has("What you ordered as a guest");
     let password = [("password", PASSWORD)];

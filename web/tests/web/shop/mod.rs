@@ -4,7 +4,6 @@ pub mod bank_transfers;
 mod buying;
 mod change_of_mind;
 mod days;
-mod derived;
 mod discounts;
 mod embed;
 pub mod events;

@@ -1,17 +1,24 @@
 //! Purchases whose button was pressed before the sign-in: they go on right after it. Buyers sign in first
-//! in a cluster that has no guests yet.
+//! if their IP address has created too many guests.
 
+use holdfast_api::{Quota, RateLimits, Settings};
 use holdfast_testkit::client::{Client, PASSWORD, new_email};
 use holdfast_testkit::network;
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
 
-use super::derived::{before_shows, seats};
-use crate::browser::{Browser, Page, filled};
+use super::events::seats;
+use crate::browser::{Browser, Page, a_ticket, filled};
 
 const SIGN_IN: &str = "/auth/signin";
 
-async fn a_ticket(url: &str, title: &str) -> String {
-    Client::signed_up(url).await.post("/api/tickets", json!({"title": title, "price": "20.00"})).await.is(201).id()
+/// Returns the browser at a server that lets its address create no further guest.
+async fn crowded(browser: &Browser) -> Browser {
+    let credentials = Quota { requests: 1, window_s: 3_600 };
+    let rate_limits = RateLimits { credentials, limit_loopback: true, ..RateLimits::default() };
+    let url = World::shared().await.with(Settings { rate_limits, ..settings() });
+    Client::anonymous(&url).post("/api/users/guest", json!({})).await.is(201);
+    browser.at_another(&url)
 }
 
 /// Signs up with the form of a page that asks for it before a purchase.
@@ -22,13 +29,12 @@ async fn sign_up(browser: &Browser, asked: &Page) -> Page {
 
 #[tokio::test(start_paused = true)]
 async fn a_wrong_password_keeps_the_purchase() {
-    let (_node, url) = before_shows().await;
-    let here = format!("/tickets/{}", a_ticket(&url, "Kept wish").await);
+    let here = format!("/tickets/{}", a_ticket("Kept wish").await);
     let buy = format!("{here}/buy");
-    let (_, email) = Browser::signed_up_at(&url).await;
-    let browser = Browser::at(&url);
+    let (_, email) = Browser::signed_up().await;
+    let browser = Browser::new();
     let button = browser.get(&here).await.is(200).form(&buy);
-    let asked = browser.post(&buy, &filled(&button, &[])).await.is(200).has("Then you continue to the checkout");
+    let asked = crowded(&browser).await.post(&buy, &filled(&button, &[])).await.is(200).has("Then you continue to the checkout");
     let wrong = [("email", email.as_str()), ("password", "not the password")];
     let rejected = browser.answer(asked, SIGN_IN, &wrong).await.is(400).has("Invalid credentials");
     let form = rejected.form(SIGN_IN);
@@ -51,13 +57,12 @@ async fn a_wrong_password_keeps_the_purchase() {
 
 #[tokio::test(start_paused = true)]
 async fn a_price_that_changed_meanwhile_is_asked_about() {
-    let (_node, url) = before_shows().await;
-    let mut seller = Client::signed_up(&url).await;
+    let mut seller = Client::new().await;
     let ticket = seller.ticket("20.00").await;
     let here = format!("/tickets/{ticket}");
     let buy = format!("{here}/buy");
-    let browser = Browser::at(&url);
-    let asked = browser.submit(&here, &buy, &[]).await.is(200);
+    let browser = Browser::new();
+    let asked = crowded(&browser).await.submit(&here, &buy, &[]).await.is(200);
     seller.put(&format!("/api/tickets/{ticket}"), json!({"title": "concert", "price": "25.50"})).await.is(200);
     let question = sign_up(&browser, &asked).await.is(409).has("The price has changed").has("<s>$20.00</s>");
     let question = question.has("$25.50").has("Sign out");
@@ -67,36 +72,22 @@ async fn a_price_that_changed_meanwhile_is_asked_about() {
 
 #[tokio::test(start_paused = true)]
 async fn a_ticket_that_was_lost_meanwhile_leads_to_the_nearest_seats() {
-    let (_node, url) = before_shows().await;
     let row = [("5", 60), ("6", 60)];
-    let (_, tickets) = seats(&mut Client::signed_up(&url).await, "Slow Sign-in Night", &row).await;
+    let (_, tickets) = seats(&mut Client::new().await, "Slow Sign-in Night", &row).await;
     let here = format!("/tickets/{}", tickets[0]);
-    let browser = Browser::at(&url);
-    let asked = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(200);
-    Client::signed_up(&url).await.order(&tickets[0]).await;
+    let browser = Browser::new();
+    let asked = crowded(&browser).await.submit(&here, &format!("{here}/buy"), &[]).await.is(200);
+    Client::new().await.order(&tickets[0]).await;
     let lost = sign_up(&browser, &asked).await.is(400).has("Another buyer was a moment faster");
     lost.has("Nearest seats on sale").has("row 4, seat 6").has("Sign out");
 }
 
 #[tokio::test(start_paused = true)]
-async fn adjacent_seats_are_held_right_after_the_sign_up() {
-    let (_node, url) = before_shows().await;
-    let row = [("1", 20), ("2", 20)];
-    let (here, _) = seats(&mut Client::signed_up(&url).await, "Newcomers Night", &row).await;
-    let browser = Browser::at(&url);
-    let groups = browser.get(&format!("{here}?tickets=2")).await.is(200);
-    let asked = browser.answer(groups, &format!("{here}/hold"), &[]).await.is(200);
-    let order = sign_up(&browser, &asked).await.is(303).location;
-    browser.get(&order).await.is(200).has("row 4, seats 1–2").has("Pay $40.00");
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_newcomer_is_in_line_right_after_the_sign_up() {
-    let (_node, url) = before_shows().await;
-    let ticket = a_ticket(&url, "Newcomers line").await;
-    Client::signed_up(&url).await.order(&ticket).await;
+    let ticket = a_ticket("Newcomers line").await;
+    Client::new().await.order(&ticket).await;
     let here = format!("/tickets/{ticket}");
-    let browser = Browser::at(&url);
+    let browser = Browser::new();
     let asked = browser.submit(&here, &format!("{here}/join"), &[]).await.is(200).has("Then you are in line");
     let joined = sign_up(&browser, &asked).await.is(303).location;
     assert_eq!(joined, format!("{here}?done=joined"));
@@ -105,11 +96,10 @@ async fn a_newcomer_is_in_line_right_after_the_sign_up() {
 
 #[tokio::test(start_paused = true)]
 async fn neither_an_address_nor_another_site_holds_a_ticket() {
-    let (_node, url) = before_shows().await;
-    let ticket = a_ticket(&url, "No trap").await;
+    let ticket = a_ticket("No trap").await;
     let here = format!("/tickets/{ticket}");
     let buy = format!("{here}/buy");
-    let browser = Browser::at(&url);
+    let browser = Browser::new();
     let linked = browser.get(&format!("/auth/signin?ticket={ticket}&key=k&price=20.00")).await.is(200);
     linked.has_not("name=\"ticket\"");
     assert_eq!(browser.get(&buy).await.is(303).location, here);
@@ -120,7 +110,7 @@ async fn neither_an_address_nor_another_site_holds_a_ticket() {
     let typed = [("ticket", ticket.as_str()), ("key", "k"), ("email", email.as_str()), ("password", PASSWORD)];
     browser.post("/auth/signup", &typed).await.is(403).has_not("name=\"ticket\"");
 
-    let asked = browser.submit(&here, &buy, &[]).await.is(200).form(SIGN_IN);
+    let asked = crowded(&browser).await.submit(&here, &buy, &[]).await.is(200).form(SIGN_IN);
     let fields = filled(&asked, &typed[2..]);
     let request = network::HTTP.post(format!("{}/auth/signup", browser.url)).form(&fields);
     browser.send(request.header("origin", "https://evil.example")).await.is(403).has("That came from another site");

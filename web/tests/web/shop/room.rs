@@ -4,7 +4,6 @@ use holdfast_api::{App, Quota, RateLimits, Settings, SigningKey};
 use holdfast_testkit::client::Client;
 use holdfast_testkit::network;
 use holdfast_testkit::network::SHARED_URL;
-use holdfast_testkit::old_cluster::at_version;
 use holdfast_testkit::room::Sale;
 use holdfast_testkit::shows::{Show, segment};
 use holdfast_testkit::world::{SEED, settings};
@@ -64,11 +63,9 @@ async fn the_map_leads_to_the_room_before_seats_are_chosen_and_a_postponement_is
     buyer.get(&seats).await.is(200).has_not("Your turn");
 }
 
-/// Version 6 takes no silence for an outage, so the node's estimate of the time can simply jump.
 #[tokio::test(start_paused = true)]
 async fn a_turn_that_has_ended_is_never_announced() {
-    let (node, _) = at_version(6).await;
-    let app = App::new(node, SigningKey::from_seed(&SEED), settings());
+    let app = World::fresh().await.app();
     tokio::spawn(app.clone().run_rooms());
     let url = network::serve(app.clone());
     let mut show = Show::draft(&Client::signed_up(&url).await, json!({"saleStartsAt": "2098-01-01T10:00:00Z"})).await;
@@ -85,7 +82,8 @@ async fn a_turn_that_has_ended_is_never_announced() {
     absent.get(&room).await.has("data-phase=\"turn\"").has("Go on within 10 minutes");
     assert_eq!(entered.submit(&room, &format!("{room}/enter"), &[]).await.is(303).location, here);
 
-    tokio::time::advance(std::time::Duration::from_secs(11 * 60)).await;
+    // A jump of the clock would count as an outage, which costs no time.
+    tokio::time::sleep(std::time::Duration::from_secs(11 * 60)).await;
     for visitor in [&entered, &absent] {
         let over = visitor.get(&room).await.is(200).has("Your turn is over").has_not("It is your turn");
         visitor.get(&here).await.is(200).has_not("Your turn");

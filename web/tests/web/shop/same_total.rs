@@ -4,7 +4,6 @@ use std::fmt::Write;
 
 use holdfast_testkit::client::Client;
 use holdfast_testkit::network::SHARED_URL;
-use holdfast_testkit::old_cluster::at_version;
 use holdfast_testkit::shows::{Show, each, segment};
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
@@ -182,11 +181,4 @@ async fn the_page_the_api_and_the_box_office_charge_the_same() {
 async fn they_charge_the_same_with_a_discount() {
     use Way::*;
     check(SHARED_URL, 20, true, &[Page, Map, Counter, CounterWithSeats, Api, ApiWithSeats, Issue]).await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_pages_charge_the_current_price_before_the_raise_to_version_9() {
-    let (node, url) = at_version(8).await;
-    check(&url, 10, false, &[Way::Page, Way::Map, Way::Counter]).await;
-    node.shutdown().await;
 }

@@ -7,7 +7,6 @@ mod edits;
 mod forms;
 mod lagging;
 pub mod languages;
-mod old_cluster;
 mod overload;
 mod priority;
 mod proxies;

@@ -1,13 +1,13 @@
-//! Files that buyers take with them: tickets for the door, and calendars.
+//! The calendars that buyers take with them.
 
 use holdfast_testkit::client::Client;
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::shop::events::{page_of, seats};
+use crate::shop::events::page_of;
 
 #[tokio::test(start_paused = true)]
-async fn tickets_for_the_door_need_nothing_else() {
+async fn a_paid_order_has_a_calendar() {
     let body = json!({
         "title": "Saved <seat>", "price": 20, "eventName": "Saved Night", "venue": "Dodger Stadium, Los Angeles",
         "row": "4", "seat": "7", "startsAt": "2031-07-26T02:10:00Z",
@@ -16,40 +16,20 @@ async fn tickets_for_the_door_need_nothing_else() {
     let here = format!("/tickets/{ticket}");
     let (buyer, _) = Browser::signed_up().await;
     let order = buyer.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
-    let (door, calendar) = (format!("{order}/door.html"), format!("{order}/calendar.ics"));
+    let calendar = format!("{order}/calendar.ics");
     buyer.get(&order).await.is(200).has_not("tickets.pdf").has_not(&calendar);
     buyer.get(&calendar).await.is(404);
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
     buyer.get(&order).await.is(200).has("/tickets.pdf\"").has(&format!("href=\"{calendar}\""));
-
-    let saved = buyer.get(&door).await.is(200).has("<svg").has("Saved &#60;seat&#62;").has("Row 4, seat 7");
-    let saved = saved.has("Saved Night").has("Fri 25 Jul 2031, 19:10 Los Angeles time");
-    assert!(saved.headers["content-disposition"].to_str().unwrap().starts_with("attachment; filename=\"tickets-"));
-    for further in ["src=", "href=", "url(", "<link", "<script", "@import"] {
-        assert!(!saved.html.contains(further), "{further} asks for another file");
-    }
+    buyer.get(&format!("{order}/door.html")).await.is(404);
 
     let evening = buyer.get(&calendar).await.is(200).has("SUMMARY:Saved Night\r\n").has("DTSTART:20310726T021000Z\r\n");
     let evening = evening.has("LOCATION:Dodger Stadium\\, Los Angeles\r\n").has("DESCRIPTION:Row 4\\, seat 7\r\n");
     assert_eq!(evening.headers["content-type"], "text/calendar; charset=utf-8; method=PUBLISH");
 
     let (stranger, _) = Browser::signed_up().await;
-    for file in [&door, &calendar] {
-        stranger.get(file).await.is(403);
-        assert!(Browser::new().get(file).await.is(303).location.starts_with("/auth/signin?next="));
-    }
-}
-
-#[tokio::test(start_paused = true)]
-async fn all_tickets_of_an_order_are_in_one_file() {
-    let (here, _) = seats(&mut Client::new().await, "Paired Night", &[("5", 20), ("6", 20)]).await;
-    let (buyer, _) = Browser::signed_up().await;
-    let groups = buyer.get(&format!("{here}?tickets=2")).await.is(200);
-    let order = buyer.answer(groups, &format!("{here}/hold"), &[]).await.is(303).location;
-    buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
-    let saved = buyer.get(&format!("{order}/door.html")).await.is(200);
-    let saved = saved.has("ow 4, seat 5").has("ow 4, seat 6").has("ticket 2 of 2");
-    assert_eq!(saved.html.matches("<svg").count(), 2, "each has its code");
+    stranger.get(&calendar).await.is(403);
+    assert!(Browser::new().get(&calendar).await.is(303).location.starts_with("/auth/signin?next="));
 }
 
 #[tokio::test(start_paused = true)]

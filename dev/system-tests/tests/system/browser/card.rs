@@ -43,7 +43,6 @@ window.Stripe = (key) => {
         submit: async () => (window.refused ? { error: { message: "Your card number is incomplete." } } : {}),
       };
     },
-    createPaymentMethod: async ({ elements }) => ({ paymentMethod: { id: elements ? (window.nextCard ?? "tok_visa") : "" } }),
     async createConfirmationToken({ elements }) {
       if (!elements) throw new Error("give the form");
       const { allowedPaymentMethodTypes: allowed, captureMethod: capture } = window.told.options;
