@@ -330,6 +330,18 @@ impl EmailContent {
         self.leads_in(about, label, &format!("/orders/{order}"), Opens::order(order))
     }
 
+    /// Puts the name on each of its passes before that ticket's line, unless the line has it.
+    pub(super) fn with_holders(mut self) -> EmailContent {
+        for line in self.groups.iter_mut().flat_map(|group| &mut group.lines) {
+            let pass = self.passes.iter().flatten().find(|pass| line.code_of == Some(pass.ticket_id));
+            let name = pass.and_then(|pass| pass.holder_name.as_deref()).map(|name| format!("{name} · "));
+            if let Some(name) = name.filter(|name| !line.title.starts_with(name.as_str())) {
+                line.title.insert_str(0, &name);
+            }
+        }
+        self
+    }
+
     /// Ends with the tickets, and links the buyer to the order.
     pub(super) fn about_order(self, about: About<'_>, label: &'static str, purchase: Purchase) -> EmailContent {
         if let Some(order) = purchase.order {

@@ -152,7 +152,7 @@ impl Mailer {
         let Some(held) = passes::read_with_others(&self.api, reader, tickets).await? else { return Ok(content) };
         let is_listed = |pass: &Pass| tickets.contains(&pass.ticket_id) && order.is_none_or(|id| pass.order_id == id);
         let (passes, other_passes) = held.into_iter().partition(is_listed);
-        Ok(EmailContent { passes: Some(passes), other_passes, ..content })
+        Ok(EmailContent { passes: Some(passes), other_passes, ..content }.with_holders())
     }
 
     pub(super) async fn tell_buyer(

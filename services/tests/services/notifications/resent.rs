@@ -30,6 +30,17 @@ async fn a_guest_gets_their_codes_and_a_link_five_times_a_day() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_text_has_the_name_on_each_ticket() {
+    let routes = routes_of_guest();
+    let pass = json!({
+        "ticketId": ticket(), "orderId": order(), "title": "Floor", "currency": "USD", "code": "NEWCODE",
+        "holderName": "Ada Lovelace", "calendar": { "id": "show", "sequence": 0 },
+    });
+    routes.set(format!("GET /api/services/users/{}/tickets", buyer()), 200, json!([pass]));
+    only(&sent(&routes, &[requested(1)]).await, "tickets-resent", &["Ada Lovelace =C2=B7 "]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn staff_send_only_the_tickets_and_the_link_of_one_order() {
     let routes = routes_of_guest();
     holds(&routes, buyer());
