@@ -9,10 +9,12 @@
 //     [data-steps-of=ID]     data-amounts has the steps of a category on the map
 //     [data-step]            a button that changes the number next to it
 //     [data-offer=ID]        a category. [data-best=N] in it names the best N seats, which the form's data-offers has.
+//       data-add-on          it is an add-on, and no ticket
 //     #chosen                the list of the seats that are ticked on the map
 //     template[data-prices]  the choice of price for a seat of this category
 //     #total                 the number of tickets and their sum, or the data-total of the chosen radio button
 
+import { keepChoice } from "./choice.js";
 import { keepTabStop, seatData, seatInputs, seatName } from "./seats.js";
 import { seatsLabel, t } from "./texts.js";
 
@@ -128,7 +130,7 @@ function reduction(form, tickets) {
 }
 
 /**
- * `2 tickets · €116.00`. Seats that are ticked on the map replace the numbers.
+ * `2 tickets · 1 add-on · €116.00`. Seats that are ticked on the map replace the numbers of seats.
  * @param {HTMLFormElement} form
  */
 function totalWords(form) {
@@ -141,11 +143,12 @@ function totalWords(form) {
   // At the box office, a seat counts like a number, so that another price can replace its own.
   const ticked = form.matches(".counter") ? [] : seatInputs(":checked");
   for (const [at, { steps, isNamed }] of listSeats(form, ticked).entries()) add(ticked[at], steps, 1, isNamed);
-  let tickets = ticked.length;
-  for (const input of tickets ? [] : numberInputs(form)) {
+  let [tickets, addOns] = [ticked.length, 0];
+  for (const input of numberInputs(form).filter((input) => !(ticked.length && input.closest(".seated")))) {
     add(input, seatData(input, "steps") || seatData(input, "minor"), countOf(input), input.closest("[data-named]") !== null);
     const replaced = seatData(input, "replaces");
     if (replaced) add(input, replaced, -countOf(input));
+    else if (input.closest("[data-add-on]")) addOns += countOf(input);
     else tickets += countOf(input);
   }
   const priced = [...counts].flatMap(([key, length]) => {
@@ -156,7 +159,8 @@ function totalWords(form) {
   const minor = priced.reduce((sum, ticket) => sum + ticket.minor, 0) - reduction(form, priced.filter((ticket) => !ticket.isNamed));
   // The box office issues no other total than the one that staff see.
   form.querySelector("[name=total]")?.setAttribute("value", String(minor));
-  return `${t("count-tickets", { count: tickets })}${minor > 0 ? ` · ${formatSum(form, minor)}` : ""}`;
+  const counted = [(tickets || !addOns) && t("count-tickets", { count: tickets }), addOns && t("count-add-ons", { count: addOns })];
+  return [...counted, minor > 0 && formatSum(form, minor)].filter(Boolean).join(" · ");
 }
 
 /**
@@ -198,6 +202,7 @@ export function describeChoice() {
 document.addEventListener("input", describeChoice);
 document.addEventListener("change", describeChoice);
 addEventListener("pageshow", describeChoice);
+keepChoice();
 document.addEventListener("click", ({ target }) => {
   const button = /** @type {Element} */ (target).closest("[data-step]");
   const input = button?.parentElement?.querySelector("input");

@@ -80,7 +80,8 @@ function showRoomPhase(page, phase) {
 function showRoomPosition(room, ahead) {
   const { lang } = document.documentElement;
   const minutes = Math.ceil(ahead / room.pace / 60);
-  const wait = minutes > 1 ? t("count-min", { count: minutes }) : t("room-under-a-minute");
+  const estimate = minutes > 1 ? t("count-min", { count: minutes }) : t("room-under-a-minute");
+  const wait = room.status === "paused" ? t("room-wait-unknown") : estimate;
   for (const [id, text] of Object.entries({ ahead: ahead.toLocaleString(lang), wait, free: room.free.toLocaleString(lang) })) {
     document.getElementById(`room-${id}`)?.replaceChildren(text);
   }

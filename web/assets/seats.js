@@ -4,7 +4,7 @@
 //   [data-most=N]            a map on which at most so many seats can be ticked, with those of other pages
 //   input[name=seat]         a seat, inside [data-section], [data-row], [data-minor] and [data-category]
 //     [data-label]           one that was ticked on another page; [data-off]: one that is not on sale to this visitor
-//   [data-free=URL]          seats whose state is polled; data-plan identifies them
+//   [data-free=URL]          seats whose state is polled; data-plan identifies them, and data-own has those that the visitor holds
 
 import { seatsLabel, t } from "./texts.js";
 
@@ -90,8 +90,10 @@ function showFreeSeats(free) {
   const seats = seatInputs(":not([data-label])");
   // The browser sends nothing of a disabled field, and the buyer's own order takes their seats.
   if (seats.length !== free.length || document.querySelector("#order[aria-busy]")) return;
-  const lost = seats.filter((seat, at) => seat.checked && free[at] === "0");
-  for (const [at, seat] of seats.entries()) seat.disabled = free[at] === "0" || "off" in seat.dataset;
+  const own = document.querySelector("[data-own]")?.getAttribute("data-own")?.split(" ") ?? [];
+  const isTaken = (/** @type {number} */ at) => free[at] === "0" && !own.includes(seats[at].value.split("=")[0]);
+  const lost = seats.filter((seat, at) => seat.checked && isTaken(at));
+  for (const [at, seat] of seats.entries()) seat.disabled = isTaken(at) || "off" in seat.dataset;
   for (const seat of lost) seat.checked = false;
   if (!lost.length) return keepTabStop();
   reportSeats(t("event-another-buyer-just-taken", { seats: lost.map(seatName).reduce((first, next) => t("event-first-and-next", { first, next })) }));
@@ -118,9 +120,20 @@ function pollSeats(delayMs) {
   }, delayMs * (0.75 + Math.random() / 2));
 }
 
+/**
+ * Counts the seats that are being ordered as the visitor's own. Back may restore this page, and poll before it is renewed.
+ * @param {Event} event
+ */
+function ownSeats({ target }) {
+  if (/** @type {Element} */ (target).id !== "order") return;
+  const ids = seatInputs(":checked").map((seat) => seat.value.split("=")[0]);
+  document.querySelector("[data-free]")?.setAttribute("data-own", ids.join(" "));
+}
+
 /** Begins to follow the seats. */
 export function startSeats() {
   document.addEventListener("keydown", moveBetweenSeats);
   document.addEventListener("click", limitSeats);
+  document.addEventListener("submit", ownSeats);
   if (document.querySelector("[data-free]")) pollSeats(POLL_MS);
 }

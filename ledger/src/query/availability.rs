@@ -30,6 +30,32 @@ pub struct Availability {
     pub closed: Option<Closed>,
 }
 
+/// Returns whether a category has free tickets that admit, and need no code.
+fn is_for_anybody(show: &Show, category: &Category, now_ms: u64) -> bool {
+    !category.code_only
+        && !show.is_after_days(category.days, now_ms)
+        && !category.is_add_on()
+        && category.stock.free > 0
+}
+
+/// Returns the lowest price of a free ticket that costs at least `from_minor`, in the show's own currency.
+pub fn lowest_price_from<S: Read>(
+    state: &State<S>,
+    (id, show): (ShowId, &Show),
+    from_minor: u64,
+    now_ms: u64,
+) -> Result<Option<u64>, StoreError> {
+    if show.organiser.is_some() {
+        let categories = super::categories(state, show)?;
+        let public = categories.iter().filter(|(_, category)| is_for_anybody(show, category, now_ms));
+        let prices = public.map(|(_, category)| category.lowest_public_price(now_ms));
+        return Ok(prices.filter(|minor| *minor >= from_minor).min());
+    }
+    let prefix = [&keys::show_tickets(id, StockClass::Free)[..], show.currency.code().as_bytes()].concat();
+    let before = Cursor::at(&[&prefix[..], &from_minor.to_be_bytes()[..]].concat());
+    Ok(Sellers::new(state, now_ms).on_sale(&prefix, Some(&before), 1)?.rows.pop().map(|key| key.price_minor))
+}
+
 /// Like [`availability`], for an organised show whose categories the caller has read.
 pub fn availability_of_categories<S: Read>(
     state: &State<S>,
@@ -41,7 +67,7 @@ pub fn availability_of_categories<S: Read>(
     let is_public = |category: &Category| !category.code_only && !show.is_after_days(category.days, now_ms);
     let mut stock = show.stock_of(all(), is_public);
     stock.withdrawn += show.stock_of(all(), |_| true).free.saturating_sub(stock.free);
-    let public = all().filter(|category| is_public(category) && !category.is_add_on() && category.stock.free > 0);
+    let public = all().filter(|category| is_for_anybody(show, category, now_ms));
     let cheapest = public.map(|category| (category.by_name_only, category.lowest_public_price(now_ms))).min();
     let lowest = cheapest.map(|(_, minor)| (minor, show.currency));
     Ok(Availability { stock, lowest, closed: super::closed(state, show, now_ms)? })

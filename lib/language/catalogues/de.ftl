@@ -224,6 +224,10 @@ later-prices = Später: { $prices }
 event-chose-prices-tickets = Sie haben { $count } Preise für { $tickets } Tickets gewählt
 event-choose-one-categories = Wählen Sie eine Kategorie
 event-choose-to-count-tickets = Wählen Sie 1 bis { $count } Tickets
+event-holds-other-order = Für Sie ist noch reserviert: { $order }. Um auch diese Bestellung zu behalten, <link>bezahlen Sie sie zuerst</link>.
+event-release-other-order = Freigeben und stattdessen diese Tickets nehmen
+event-pay-or-release-other = Nichts wurde geändert. Bezahlen Sie zuerst Ihre andere Bestellung, oder stimmen Sie ihrer Freigabe zu
+event-seats-alone-for-now = Plätze aus dem Saalplan lassen sich derzeit nicht zusammen mit anderen Tickets bestellen. Bestellen Sie die Plätze allein, oder wählen Sie statt der Plätze eine Anzahl
 event-field-or-stage = Spielfeld oder Bühne
 stage = Bühne
 event-nearer-to-the-front = Weiter vorn
@@ -268,6 +272,7 @@ all-dates = Alle Termine
 event-all-dates-of-name = Alle Termine von { $name }
 event-there-no-further-dates = Es gibt keine weiteren Termine.
 later-dates = Spätere Termine
+earlier-dates = Frühere Termine
 event-code-valid-applied = Ihr Code { $valid } ist eingelöst.
 event-code-has-ended = Dieser Code gilt nicht mehr.
 event-code-used-up = Dieser Code ist aufgebraucht. Falls er in Ihrer offenen Bestellung steckt, schließen Sie diese ab oder geben Sie sie frei.
@@ -280,6 +285,7 @@ event-instead-of = statt
 event-price-instead-of = { $price } statt { $before }
 event-code-not-for-waiting = Ihr Code gilt nicht für Tickets von der Warteliste.
 order-code-lowers-nothing = Dieser Code senkt den Preis dieser Tickets nicht.
+order-code-after-turn = Der Code wurde nicht angewendet, weil Sie im Warteraum nicht mehr an der Reihe sind. Zahlen Sie diesen Preis, oder geben Sie die Tickets frei und stellen Sie sich erneut an.
 order-code-after-price-change = Seit der Auswahl dieser Tickets hat sich ein Preis geändert, daher lässt sich der Code nicht mehr anwenden. Die Tickets bleiben zum hier gezeigten Preis reserviert.
 discount-name = Rabatt: { $name }
 remove-it = Entfernen
@@ -473,6 +479,7 @@ room-paused-no-ticket-free = Pausiert: kein Ticket frei
 closed = Geschlossen
 room-turn-over-join-waiting = Ihre Zeit ist abgelaufen; betreten Sie den Warteraum erneut
 room-under-a-minute = Unter einer Minute
+room-wait-unknown = Noch offen
 count-min = { $count } Min.
 waiting-room = Warteraum
 room-tickets-event-sold-through = Tickets für diese Veranstaltung werden über einen Warteraum verkauft.
@@ -730,6 +737,14 @@ order-the-tickets-are-yours =
         [one] Das Ticket gehört Ihnen.
        *[other] Die Tickets gehören Ihnen.
     }
+order-the-add-ons-are-yours =
+    { $count ->
+        [one] Das Extra gehört Ihnen.
+       *[other] Die Extras gehören Ihnen.
+    }
+order-ticket-transferred = Weitergegeben
+order-ticket-listed = Zum Weiterverkauf angeboten
+order-ticket-resold = Weiterverkauft
 order-seller-marked-as-sent = Der Verkäufer hat es am { $time } als gesendet markiert. Ist nichts angekommen, beantragen Sie unten eine Erstattung.
 order-seller-sends-email-address = Der Verkäufer sendet es bis { $time } an Ihre E-Mail-Adresse. Sonst erhalten Sie Ihr Geld zurück.
 order-seller-is-gone = Das Konto des Verkäufers ist geschlossen. Rechnen Sie daher nicht mit diesem Ticket. Wurde es bis { $time } nicht gesendet, erhalten Sie Ihr Geld zurück.
@@ -929,6 +944,11 @@ count-tickets =
         [one] { $count } Ticket
        *[other] { $count } Tickets
     }
+count-add-ons =
+    { $count ->
+        [one] { $count } Extra
+       *[other] { $count } Extras
+    }
 wallet-your-tickets-for-name =
     { $count ->
         [one] Ihr Ticket für { $name }
@@ -966,7 +986,6 @@ wallet-see-your-order = Bestellung ansehen
 wallet-no-tickets-yet = Noch keine Tickets
 wallet-tickets-buy-or-appear = Gekaufte und erhaltene Tickets erscheinen hier.
 wallet-ordered-as-a-guest = Als Gast bestellt?
-wallet-confirm-address-in-account = Bestätigen Sie Ihre Adresse in <link>Ihrem Konto</link> oder nutzen Sie <other_link>Meine Tickets finden</other_link>.
 upcoming = Demnächst
 past = Vergangen
 wallet-more-than-page-can = Diese Seite zeigt nur Ihre neuesten 1.000 Tickets oder Bestellungen. Ältere Tickets öffnen Sie über <link>ihre Bestellungen</link>.
@@ -975,7 +994,7 @@ used = verwendet
 ## Transfers and resales
 
 transfer-only-person-who-paid = Nur wer ein Ticket bezahlt hat, kann es weiterverkaufen.
-transfer-not-available-yet = Das ist noch nicht verfügbar.
+transfer-cannot-be-passed-on = Dieses Ticket kann nicht weitergegeben werden.
 transfer-send-no-email-sent = Wir senden keine E-Mail, weil Sie heute zu viele Einladungen verschickt haben. Teilen Sie den Link selbst.
 resell = Weiterverkaufen
 your-ticket = Ihr Ticket
@@ -1079,6 +1098,8 @@ account-organiser-chosen-last = Für den zuletzt gewählten Veranstalter
 account-organiser-whose-staff-left = Für einen Veranstalter, dessen Team Sie verlassen haben
 for-name = Für { $name }
 account-address-changed-sent-link = Ihre Adresse ist geändert. Wir haben einen Bestätigungslink gesendet.
+account-address-saved = Ihre Adresse ist gespeichert.
+account-address-changed-no-link = Ihre Adresse ist geändert, aber wir konnten den Link zur Bestätigung nicht senden. Fordern Sie ihn etwas später unten an.
 account-password-changed-other-devices = Ihr Passwort ist geändert. Andere Geräte sind abgemeldet.
 account-link-on-way-address = Ein Link ist an Ihre Adresse unterwegs.
 account-device-signed-out = Das Gerät ist abgemeldet.
@@ -1093,6 +1114,8 @@ account-token-shown-only-once = Sein Token wird nur dieses eine Mal angezeigt:
 copy = Kopieren
 account-program-sends-in-header = Das Programm sendet es im Header { $code }.
 account-send-me-link-confirm = Bestätigungslink senden
+account-confirm-to-get-orders = Haben Sie als Gast mit { $email } bestellt? Diese Bestellungen kommen in dieses Konto, sobald Sie die Adresse bestätigt haben.
+account-confirm-to-buy = Dieser Verkauf erfordert eine bestätigte Adresse, und { $email } ist noch nicht bestätigt.
 account-change-the-address = Adresse ändern
 new-email = Neue E-Mail-Adresse
 current-password = Aktuelles Passwort

@@ -221,6 +221,10 @@ later-prices = Later: { $prices }
 event-chose-prices-tickets = You chose { $count } prices for { $tickets } tickets
 event-choose-one-categories = Choose one of the categories
 event-choose-to-count-tickets = Choose 1 to { $count } tickets
+event-holds-other-order = You still hold { $order }. To keep that order as well, <link>pay for it first</link>.
+event-release-other-order = Release it, and take these tickets instead
+event-pay-or-release-other = Nothing is changed. Pay for your other order first, or agree to release it
+event-seats-alone-for-now = At the moment, seats from the map cannot be in one order with other tickets. Order the seats alone, or choose numbers in place of seats
 event-field-or-stage = Field or stage
 stage = Stage
 event-nearer-to-the-front = Nearer to the front
@@ -265,6 +269,7 @@ all-dates = All dates
 event-all-dates-of-name = All dates of { $name }
 event-there-no-further-dates = There are no further dates.
 later-dates = Later dates
+earlier-dates = Earlier dates
 event-code-valid-applied = Your code { $valid } is applied.
 event-code-has-ended = This code is no longer valid.
 event-code-used-up = This code is used up. If your own unpaid order has it, complete or release that order.
@@ -277,6 +282,7 @@ event-instead-of = instead of
 event-price-instead-of = { $price } instead of { $before }
 event-code-not-for-waiting = Your code does not apply to tickets from the waiting list.
 order-code-lowers-nothing = This code does not lower the price of these tickets.
+order-code-after-turn = The code is not applied, because your turn in the waiting room has ended. Pay this price, or release the tickets and join the waiting room again.
 order-code-after-price-change = A price has changed since you chose these tickets, so the code cannot be added. Your tickets stay held at the price shown here.
 discount-name = Discount: { $name }
 remove-it = Remove it
@@ -470,6 +476,7 @@ room-paused-no-ticket-free = Paused: no ticket is free
 closed = Closed
 room-turn-over-join-waiting = Your turn is over; join the waiting room again
 room-under-a-minute = Under a minute
+room-wait-unknown = Not known yet
 count-min = { $count } min
 waiting-room = Waiting room
 room-tickets-event-sold-through = Tickets for this event are sold through a waiting room.
@@ -723,6 +730,14 @@ order-the-tickets-are-yours =
         [one] The ticket is yours.
        *[other] The tickets are yours.
     }
+order-the-add-ons-are-yours =
+    { $count ->
+        [one] The add-on is yours.
+       *[other] The add-ons are yours.
+    }
+order-ticket-transferred = Sent to a friend
+order-ticket-listed = Listed for resale
+order-ticket-resold = Resold
 order-seller-marked-as-sent = The seller has marked it as sent on { $time }. If nothing has arrived, ask for a refund below.
 order-seller-sends-email-address = The seller sends it to your email address by { $time }. If not, you get your money back.
 order-seller-is-gone = The seller’s account is closed, so do not count on this ticket. Unless it has been sent by { $time }, you get your money back.
@@ -922,6 +937,11 @@ count-tickets =
         [one] { $count } ticket
        *[other] { $count } tickets
     }
+count-add-ons =
+    { $count ->
+        [one] { $count } add-on
+       *[other] { $count } add-ons
+    }
 wallet-your-tickets-for-name =
     { $count ->
         [one] Your ticket for { $name }
@@ -959,7 +979,6 @@ wallet-see-your-order = See your order
 wallet-no-tickets-yet = No tickets yet
 wallet-tickets-buy-or-appear = Tickets that you buy or receive appear here.
 wallet-ordered-as-a-guest = Ordered as a guest?
-wallet-confirm-address-in-account = Confirm your address in <link>your account</link>, or use <other_link>Find my tickets</other_link>.
 upcoming = Upcoming
 past = Past
 wallet-more-than-page-can = You have more than this page can list. It has your newest 1,000 tickets or orders; older tickets open from <link>their orders</link>.
@@ -968,7 +987,7 @@ used = used
 ## Transfers and resales
 
 transfer-only-person-who-paid = Only the person who paid for a ticket can resell it.
-transfer-not-available-yet = This is not available yet.
+transfer-cannot-be-passed-on = This ticket cannot be passed on.
 transfer-send-no-email-sent = We send no email, because you have sent too many invitations today. Share the link yourself.
 resell = Resell
 your-ticket = Your ticket
@@ -1072,6 +1091,8 @@ account-organiser-chosen-last = For the organiser that you have chosen last
 account-organiser-whose-staff-left = For an organiser whose staff you have left
 for-name = For { $name }
 account-address-changed-sent-link = Your address is changed. We have sent a link to confirm it.
+account-address-saved = Your address is saved.
+account-address-changed-no-link = Your address is changed, but we could not send the link that confirms it. Ask for it below, a little later.
 account-password-changed-other-devices = Your password is changed. Other devices are signed out.
 account-link-on-way-address = A link is on its way to your address.
 account-device-signed-out = That device is signed out.
@@ -1086,6 +1107,8 @@ account-token-shown-only-once = Its token is shown only this once:
 copy = Copy
 account-program-sends-in-header = The program sends it in the header { $code }.
 account-send-me-link-confirm = Send me a link to confirm it
+account-confirm-to-get-orders = Did you order as a guest with { $email }? Those orders come into this account once you have confirmed the address.
+account-confirm-to-buy = This sale needs a confirmed address, and { $email } is not confirmed yet.
 account-change-the-address = Change the address
 new-email = New email
 current-password = Current password

@@ -224,6 +224,10 @@ later-prices = Más adelante: { $prices }
 event-chose-prices-tickets = Has elegido { $count } precios para { $tickets } entradas
 event-choose-one-categories = Elige una categoría
 event-choose-to-count-tickets = Elige entre 1 y { $count } entradas
+event-holds-other-order = Aún tienes reservado: { $order }. Para conservar también ese pedido, <link>págalo primero</link>.
+event-release-other-order = Liberarlo y llevarme estas entradas en su lugar
+event-pay-or-release-other = No ha cambiado nada. Paga primero tu otro pedido o acepta liberarlo
+event-seats-alone-for-now = Por ahora, los asientos del plano no pueden ir en un pedido con otras entradas. Pide solo los asientos o elige cantidades en su lugar
 event-field-or-stage = Campo o escenario
 stage = Escenario
 event-nearer-to-the-front = Más cerca del escenario
@@ -276,6 +280,7 @@ all-dates = Todas las fechas
 event-all-dates-of-name = Todas las fechas de { $name }
 event-there-no-further-dates = No hay más fechas.
 later-dates = Fechas posteriores
+earlier-dates = Fechas anteriores
 event-code-valid-applied = Se ha aplicado tu código { $valid }.
 event-code-has-ended = Este código ya no es válido.
 event-code-used-up = Este código se ha agotado. Si lo tiene tu pedido sin pagar, complétalo o libéralo.
@@ -288,6 +293,7 @@ event-instead-of = en lugar de
 event-price-instead-of = { $price } en lugar de { $before }
 event-code-not-for-waiting = Tu código no se aplica a las entradas de la lista de espera.
 order-code-lowers-nothing = Este código no rebaja el precio de estas entradas.
+order-code-after-turn = El código no se ha aplicado porque tu turno en la sala de espera ha terminado. Paga este precio o libera las entradas y vuelve a la sala de espera.
 order-code-after-price-change = Un precio ha cambiado desde que se eligieron estas entradas, así que no se puede añadir el código. Las entradas siguen reservadas al precio que se muestra aquí.
 discount-name = Descuento: { $name }
 remove-it = Quitarlo
@@ -485,6 +491,7 @@ room-paused-no-ticket-free = En pausa: no hay entradas libres
 closed = Cerrada
 room-turn-over-join-waiting = Tu turno ha pasado; entra de nuevo en la sala de espera
 room-under-a-minute = Menos de un minuto
+room-wait-unknown = Aún no se sabe
 count-min = { $count } min
 waiting-room = Sala de espera
 room-tickets-event-sold-through = Las entradas de este evento se venden mediante una sala de espera.
@@ -734,6 +741,14 @@ order-the-tickets-are-yours =
         [one] La entrada es tuya.
        *[other] Las entradas son tuyas.
     }
+order-the-add-ons-are-yours =
+    { $count ->
+        [one] El extra es tuyo.
+       *[other] Los extras son tuyos.
+    }
+order-ticket-transferred = Enviada a otra persona
+order-ticket-listed = En reventa
+order-ticket-resold = Revendida
 order-seller-marked-as-sent = El vendedor la marcó como enviada el { $time }. Si no ha llegado nada, solicita abajo un reembolso.
 order-seller-sends-email-address = El vendedor la enviará a tu correo antes del { $time }. Si no, te devolveremos el dinero.
 order-seller-is-gone = La cuenta del vendedor está cerrada, así que no cuentes con esta entrada. Si no se ha enviado antes del { $time }, recuperas tu dinero.
@@ -933,6 +948,11 @@ count-tickets =
         [one] { $count } entrada
        *[other] { $count } entradas
     }
+count-add-ons =
+    { $count ->
+        [one] { $count } extra
+       *[other] { $count } extras
+    }
 wallet-your-tickets-for-name =
     { $count ->
         [one] Tu entrada para { $name }
@@ -970,7 +990,6 @@ wallet-see-your-order = Ver tu pedido
 wallet-no-tickets-yet = Aún no tienes entradas
 wallet-tickets-buy-or-appear = Las entradas que compres o recibas aparecerán aquí.
 wallet-ordered-as-a-guest = ¿Compraste sin cuenta?
-wallet-confirm-address-in-account = Confirma tu dirección en <link>tu cuenta</link> o usa <other_link>Buscar mis entradas</other_link>.
 upcoming = Próximamente
 past = Anteriores
 wallet-more-than-page-can = Esta página solo muestra tus últimas 1000 entradas o pedidos. Las anteriores se abren desde <link>sus pedidos</link>.
@@ -979,7 +998,7 @@ used = ya usado
 ## Transfers and resales
 
 transfer-only-person-who-paid = Solo quien pagó una entrada puede revenderla.
-transfer-not-available-yet = Esto aún no está disponible.
+transfer-cannot-be-passed-on = Esta entrada no se puede ceder.
 transfer-send-no-email-sent = No enviamos el correo porque hoy has mandado demasiadas invitaciones. Comparte tú el enlace.
 resell = Revender
 your-ticket = Tu entrada
@@ -1083,6 +1102,8 @@ account-organiser-chosen-last = Para el último organizador que elegiste
 account-organiser-whose-staff-left = Para un organizador cuyo equipo has dejado
 for-name = Para { $name }
 account-address-changed-sent-link = Tu dirección ha cambiado. Hemos enviado un enlace para confirmarla.
+account-address-saved = Tu dirección se ha guardado.
+account-address-changed-no-link = Tu dirección ha cambiado, pero no hemos podido enviar el enlace para confirmarla. Pídelo abajo un poco más tarde.
 account-password-changed-other-devices = Tu contraseña ha cambiado. Se ha cerrado la sesión en los demás dispositivos.
 account-link-on-way-address = Te estamos enviando un enlace.
 account-device-signed-out = Se ha cerrado la sesión en ese dispositivo.
@@ -1097,6 +1118,8 @@ account-token-shown-only-once = Su token solo se muestra esta vez:
 copy = Copiar
 account-program-sends-in-header = El programa lo envía en la cabecera { $code }.
 account-send-me-link-confirm = Enviarme un enlace para confirmarla
+account-confirm-to-get-orders = ¿Hiciste pedidos sin cuenta con { $email }? Pasarán a esta cuenta cuando hayas confirmado la dirección.
+account-confirm-to-buy = Esta venta requiere una dirección confirmada, y { $email } aún no lo está.
 account-change-the-address = Cambiar la dirección
 new-email = Nuevo correo
 current-password = Contraseña actual

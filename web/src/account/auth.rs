@@ -10,6 +10,7 @@ use http::{Uri, header};
 use serde::Deserialize;
 use serde_json::json;
 
+use super::settings::send_link;
 use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::shop::sign::{Origin, PendingAction, SignPage};
@@ -90,10 +91,18 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
     // A form without a valid token may have been forged by another site.
     let pending = PendingAction::carried(form).filter(|_| !visit.api.is_barred());
     match visit.api.post(path, body).send().await {
-        Ok(response) => match pending {
-            Some(pending) => carry_out(pages, parts, &response, pending).await,
-            None => Ok(go(safe_next(form.get("next")))),
-        },
+        Ok(response) => {
+            // The account exists also without its link, which every page that needs it offers again.
+            if is_new
+                && let Ok(account) = entered(pages, parts.clone(), &response, ("/auth/signup", "/auth/signup")).await
+            {
+                let _ = send_link(&account).await;
+            }
+            match pending {
+                Some(pending) => carry_out(pages, parts, &response, pending).await,
+                None => Ok(go(safe_next(form.get("next")))),
+            }
+        }
         Err(error) if error.is_correctable() => {
             let mut sign = SignPage::new(visit, form.get("next"), is_new, pending);
             sign.form_state = form.refused(&with_page_messages(error.clone()));
@@ -103,6 +112,12 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
     }
 }
 
+/// Returns the visit of the session that has just begun, for a form's path and its page.
+async fn entered(pages: &Pages, parts: Parts, signed_in: &ApiResponse, form: (&str, &str)) -> Result<Visit, PageError> {
+    let set_cookie = signed_in.headers.get(header::SET_COOKIE).ok_or_else(PageError::ours)?;
+    Visit::after_sign_in(pages, parts, set_cookie, form).await
+}
+
 /// Performs the action that waited for the sign-in, as if its button had been pressed now.
 async fn carry_out(
     pages: &Pages,
@@ -110,9 +125,8 @@ async fn carry_out(
     signed_in: &ApiResponse,
     pending: PendingAction,
 ) -> Result<Response, PageError> {
-    let set_cookie = signed_in.headers.get(header::SET_COOKIE).ok_or_else(PageError::ours)?;
     let (page, action) = pending.form();
-    let visit = Visit::after_sign_in(pages, parts, set_cookie, (&format!("{page}{action}"), &page)).await?;
+    let visit = entered(pages, parts, signed_in, (&format!("{page}{action}"), &page)).await?;
     let PendingAction { origin, button } = pending;
     // If the cluster is unavailable, the error page offers to resubmit the button's form.
     let _ = visit.sent.set(button.fields().clone());

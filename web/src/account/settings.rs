@@ -2,20 +2,21 @@
 //! operator claims the role.
 
 use askama::Template;
-use axum::extract::Path;
+use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_api::model::users::{AccountView, KeyView, SessionView};
 use holdfast_language::t;
 use http::{StatusCode, Uri};
+use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::json;
 
-use crate::client::api::encoded;
+use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::password::{with_new_password, with_page_messages};
-use crate::ui::visit::{Visit, go};
+use crate::ui::visit::{Visit, go, safe_next};
 use crate::ui::when::MomentExt;
 
 type Me = AccountView<'static>;
@@ -64,6 +65,8 @@ struct AccountPage {
     new_key: Option<Key>,
     scopes: [(&'static str, &'static str); 3],
     notice: &'static str,
+    /// The page that needs a confirmed address, and has led here. May be empty.
+    next: String,
     /// The name of the form that was rejected, and its state.
     refused: &'static str,
     form_state: FormState,
@@ -91,18 +94,32 @@ impl AccountPage {
     }
 }
 
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Done {
+    done: String,
+    next: String,
+}
+
 /// `GET /account`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let notice = match uri.query() {
-        Some("done=email") => t!("account-address-changed-sent-link"),
-        Some("done=password") => t!("account-password-changed-other-devices"),
-        Some("done=verification") => t!("account-link-on-way-address"),
-        Some("done=session") => t!("account-device-signed-out"),
-        Some("done=version") => t!("account-key-unpinned"),
-        Some("done=key") => t!("account-api-key-revoked-programs"),
+    let Query(Done { done, next }) = Query::try_from_uri(&uri).unwrap_or_default();
+    let shown = found(&visit, "", "", FormState::default()).await?;
+    let notice = match done.as_str() {
+        // No link is sent for an address that is confirmed.
+        "email" | "email-unsent" if shown.me.verified => t!("account-address-saved"),
+        "verification" if shown.me.verified => t!("account-thank-address-confirmed"),
+        "email" => t!("account-address-changed-sent-link"),
+        "email-unsent" => t!("account-address-changed-no-link"),
+        "verification" => t!("account-link-on-way-address"),
+        "password" => t!("account-password-changed-other-devices"),
+        "session" => t!("account-device-signed-out"),
+        "version" => t!("account-key-unpinned"),
+        "key" => t!("account-api-key-revoked-programs"),
         _ => "",
     };
-    ok(&found(&visit, notice, "", FormState::default()).await?)
+    let next = if next.is_empty() { next } else { safe_next(&next).to_string() };
+    ok(&AccountPage { notice, next, ..shown })
 }
 
 async fn found(
@@ -125,6 +142,7 @@ async fn found(
         new_key: None,
         scopes: scopes(),
         notice,
+        next: String::new(),
         refused,
         form_state,
         empty: FormState::default(),
@@ -149,12 +167,20 @@ async fn settled(
     }
 }
 
-/// `POST /account/email`
+/// Has the link emailed that confirms the account's address, unless that is confirmed.
+pub async fn send_link(visit: &Visit) -> Result<(), PageError> {
+    visit.api.post("/api/users/me/verification", json!({})).send().await.map(drop)
+}
+
+/// `POST /account/email`: changes the address, and sends the link that confirms it.
 pub async fn email(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let body = json!({ "email": form.get("email"), "password": form.raw("password") });
-    let done = visit.api.put("/api/users/me/email", body).send().await;
-    settled(&visit, &form, "email", done.map(|_| "/account?done=email")).await
+    let done = match visit.api.put("/api/users/me/email", body).send().await {
+        Ok(_) if send_link(&visit).await.is_ok() => Ok("/account?done=email"),
+        changed => changed.map(|_| "/account?done=email-unsent"),
+    };
+    settled(&visit, &form, "email", done).await
 }
 
 /// `POST /account/password`
@@ -169,8 +195,8 @@ pub async fn password(visit: Visit, form: Form) -> Result<Response, PageError> {
 /// `POST /account/verification`: sends another link to confirm the address.
 pub async fn verification(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let done = visit.api.post("/api/users/me/verification", json!({})).send().await;
-    settled(&visit, &form, "verification", done.map(|_| "/account?done=verification")).await
+    let page = format!("/account{}", query(&[("done", "verification"), ("next", form.get("next"))]));
+    settled(&visit, &form, "verification", send_link(&visit).await.map(|()| page.as_str())).await
 }
 
 /// `POST /account/sessions/{id}/revoke`

@@ -18,7 +18,7 @@ use crate::client::error::PageError;
 use crate::ui::cache::Cached;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::FormState;
-use crate::ui::views::{Card, Ticket};
+use crate::ui::views::{Card, Show, Ticket};
 use crate::ui::visit::Visit;
 
 /// Productions or tickets on one page.
@@ -189,7 +189,8 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
         return tickets(visit, search, &search.show).await;
     }
     search.check_days()?;
-    let catalogue = Catalogue::of(visit, &search.terms()).await?;
+    let any_price = ("anyPrice", if search.min_price.trim().is_empty() { "" } else { "true" });
+    let catalogue = Catalogue::of(visit, &[search.terms(), vec![any_price]].concat()).await?;
     let [city, from, until] = search.when_and_where().map(|(_, value)| value);
     let productions = catalogue.productions(city, from, until);
     let after: usize = search.after.parse().unwrap_or_default();
@@ -198,7 +199,12 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
         true => Results { next: Some(search.at(&[("after", &end.to_string())])), ..Results::default() },
         false => Results { is_cut: catalogue.is_cut, ..after_the_shows(visit, search, productions.is_empty()).await? },
     };
-    results.cards = productions.iter().skip(after).take(ROWS).filter_map(|dates| Card::of_production(dates)).collect();
+    let card = |dates: &Vec<&Show>| {
+        let first = dates.first().filter(|_| !from.is_empty());
+        let dates_from = first.map(|date| date.starts().iso).unwrap_or_default();
+        Some(Card { dates_from, ..Card::of_production(dates)? })
+    };
+    results.cards = productions.iter().skip(after).take(ROWS).filter_map(card).collect();
     results.shows = (!catalogue.is_cut).then(|| productions.iter().map(Vec::len).sum());
     results.cities = catalogue.cities();
     results.paused = catalogue.paused;

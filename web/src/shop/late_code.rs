@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use super::orders::{found, shown};
 use super::own_order::own_order;
 use super::placing;
+use super::room::admission::Admission;
 use super::shows::code::{BuyersShow, CODE};
 use crate::client::api::query;
 use crate::client::error::PageError;
@@ -35,15 +36,15 @@ fn is_lowered(show: &Show, line: &Line) -> bool {
 }
 
 /// Returns the route and the body that order the same tickets, at no higher price. Standing tickets cannot be named, so
-/// an order with some asks for a number in each category.
-fn same_tickets(show: &Show, order: &Order) -> (String, Value) {
+/// it asks for a number in each of their categories. Until the raise, so it does for the seats that come with them.
+fn same_tickets(visit: &Visit, show: &Show, order: &Order) -> (String, Value) {
     let price = |line: &Line| line.price.plain(&show.currency);
-    if order.has_seats() {
-        let seat = |line: &Line| json!({ "ticketId": line.id, "maxPrice": price(line), "priceName": line.category.price_name });
-        return ("/api/orders".into(), json!({ "tickets": order.tickets.iter().map(seat).collect::<Value>() }));
-    }
+    let seat =
+        |line: &Line| json!({ "ticketId": line.id, "maxPrice": price(line), "priceName": line.category.price_name });
+    let is_named = |line: &&Line| line.seat.seat.is_some() && (visit.is_raised || order.has_seats());
+    let (seats, counted): (Vec<&Line>, Vec<&Line>) = order.tickets.iter().partition(is_named);
     let mut categories: BTreeMap<_, Vec<&Line>> = BTreeMap::new();
-    for line in &order.tickets {
+    for line in counted {
         categories.entry(line.category.category_id).or_default().push(line);
     }
     let party = |(category, lines): (_, Vec<&Line>)| {
@@ -51,7 +52,11 @@ fn same_tickets(show: &Show, order: &Order) -> (String, Value) {
         let names: Vec<_> = lines.iter().filter_map(|line| line.category.price_name.as_ref()).collect();
         json!({ "quantity": lines.len(), "categoryId": category, "maxPrice": dearest.map(price), "priceNames": names })
     };
-    (format!("/api{}/orders", show.path()), json!({ "parties": categories.into_iter().map(party).collect::<Value>() }))
+    placing::request(&show.id, seats.into_iter().map(seat).collect(), categories.into_iter().map(party).collect())
+}
+
+fn after_turn() -> PageError {
+    PageError::field(CODE, "invalid", t!("order-code-after-turn"))
 }
 
 async fn order_again(visit: &Visit, order: &Order, form: &Form) -> Result<Response, PageError> {
@@ -61,6 +66,11 @@ async fn order_again(visit: &Visit, order: &Order, form: &Form) -> Result<Respon
     let Some(show) = show.filter(|_| is_unpaid && takes_code(order)) else {
         return Ok(go(&format!("/orders/{}", order.id)));
     };
+    // This comes first, because the show's pages remember a valid code.
+    let plain = Show::read(&visit.api, &show.to_string()).await?;
+    if order.is_open() && plain.closed.is_none() && Admission::read(visit, &plain).await.needs_pass {
+        return Err(after_turn());
+    }
     let BuyersShow { show, code } = BuyersShow::with_code(visit, &show.to_string(), form.get(CODE).into()).await?;
     if !code.problem.is_empty() {
         return Err(PageError::field(CODE, "invalid", code.problem));
@@ -75,7 +85,7 @@ async fn order_again(visit: &Visit, order: &Order, form: &Form) -> Result<Respon
             false => Err(PageError::field(CODE, "invalid", t!("order-code-lowers-nothing"))),
         };
     }
-    let (path, mut body) = same_tickets(&show, order);
+    let (path, mut body) = same_tickets(visit, &show, order);
     body[CODE] = code.valid.into();
     let placed = placing::replacing(visit, &path, body, &form.key_for(&[CODE])).await?;
     let is_lost = |new: &Order, line: &Line| line.seat.seat.is_some() && new.tickets.iter().all(|it| it.id != line.id);
@@ -85,7 +95,8 @@ async fn order_again(visit: &Visit, order: &Order, form: &Form) -> Result<Respon
 /// `POST /orders/{id}/code`: if the new order is rejected, the buyer keeps this one.
 pub async fn apply(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.buyer()?;
-    match order_again(&visit, &own_order(&visit, &id).await?, &form).await {
+    let ordered = order_again(&visit, &own_order(&visit, &id).await?, &form).await;
+    match ordered.map_err(|error| if error.code() == "pass_required" { after_turn() } else { error }) {
         Err(error) if error.is_correctable() => {
             let mut page = found(&visit, &id, "").await?;
             let is_dearer = ["price_changed", "above_max_price", "price_not_available"].contains(&error.code());

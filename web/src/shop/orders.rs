@@ -29,7 +29,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Held, HeldExt};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::receipt::{printed, printed_request};
+use crate::ui::views::receipt::{in_current_language, printed_request};
 use crate::ui::views::{
     BankTransferExt, Change, ChangeExt, IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt,
     RefundExt, SeatExt, Unchanged,
@@ -205,6 +205,10 @@ impl OrderPage {
     /// Returns the seconds until the pending authorisation is treated as late.
     fn bank_has_s(&self) -> u64 {
         self.order.bank_has_s(self.payment.as_ref())
+    }
+
+    fn has_only_add_ons(&self) -> bool {
+        self.bought.iter().all(|ticket| ticket.seat.admits.is_add_on())
     }
 
     /// Returns whether the buyer has a code for one of the order's tickets.
@@ -387,7 +391,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         card_amount,
         bought,
         history,
-        receipts: receipts.iter().map(printed).collect(),
+        receipts: receipts.iter().map(in_current_language).collect(),
         form_state,
         alert: String::new(),
         notice,

@@ -2,7 +2,7 @@
 
 use axum::response::Response;
 use holdfast_events::wire::types::OrderStatus;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;
@@ -30,6 +30,18 @@ impl Placed {
             Placed::Earlier(page) => go(&page),
         }
     }
+}
+
+/// Returns the route and the body of an order for specific tickets, for parties, or for both.
+pub fn request(show: &str, tickets: Vec<Value>, parties: Vec<Value>) -> (String, Value) {
+    if parties.is_empty() {
+        return ("/api/orders".into(), json!({ "tickets": tickets }));
+    }
+    let mut body = json!({ "parties": parties });
+    if !tickets.is_empty() {
+        body["tickets"] = tickets.into();
+    }
+    (format!("/api/shows/{}/orders", encoded(show)), body)
 }
 
 /// Places an order in place of the buyer's unpaid ones for the same production.

@@ -40,6 +40,7 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/forms.js"),
     include_str!("../../assets/card-form.js"),
     include_str!("../../assets/seats.js"),
+    include_str!("../../assets/choice.js"),
     include_str!("../../assets/picker.js"),
     include_str!("../../assets/zoom.js"),
     include_str!("../../assets/styles.js"),

@@ -272,6 +272,11 @@ struct FailurePage<'a> {
 }
 
 impl FailurePage<'_> {
+    /// Returns whether it denies an order, which the visitor may have placed as a guest.
+    fn may_be_guest_order(&self) -> bool {
+        self.error.code() == "not_owner" && self.chrome.path().starts_with("/orders/")
+    }
+
     /// Returns the URL that the form was sent to.
     fn action(&self) -> &str {
         &self.chrome.visit.path

@@ -1,17 +1,14 @@
 //! The tickets that a visitor holds, grouped by show.
 
-use std::collections::BTreeMap;
-
 use holdfast_api::model::held::HeldView;
 use holdfast_api::model::shows::PicturePaths;
 use holdfast_intake::display;
-use holdfast_language::t;
 use holdfast_ledger::id::Id;
 use holdfast_ledger::show_times::RUNNING_MS;
 use holdfast_printing::{Code, CodeTooLong};
 use serde::Deserialize;
 
-use super::views::SeatExt;
+use super::views::{Seat, SeatExt, count_of, when_of};
 use super::when::VenueTime;
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
@@ -119,19 +116,18 @@ impl Group {
         &self.tickets[0]
     }
 
+    fn seats(&self) -> Vec<&Seat> {
+        self.tickets.iter().map(|ticket| &ticket.seat).collect()
+    }
+
     /// Returns the show's start, or the days of the tickets if each names some. Add-ons do not count.
     pub fn when(&self) -> Option<VenueTime> {
-        let tickets = || self.tickets.iter().map(|ticket| &ticket.seat).filter(|seat| !seat.admits.is_add_on());
-        let mut seat = self.first().seat.clone();
-        let has_all_days = tickets().any(|seat| seat.admits.day_times.is_empty());
-        let days = tickets().filter(|_| !has_all_days).flat_map(|seat| &seat.admits.day_times);
-        seat.admits.day_times = BTreeMap::from_iter(days.map(|day| (day.number, day.clone()))).into_values().collect();
-        seat.when()
+        when_of(&self.seats())
     }
 
     /// `2 tickets`
     pub fn count(&self) -> String {
-        t!("count-tickets", count = self.tickets.len())
+        count_of(&self.seats())
     }
 
     pub fn is_used(&self) -> bool {

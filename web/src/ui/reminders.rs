@@ -47,7 +47,8 @@ pub struct NextShow {
 pub struct Reminders {
     /// What the visitor has to do comes first, that with the least time on top.
     all: Vec<Reminder>,
-    pub has_unpaid_order: bool,
+    /// The orders that the visitor can still pay.
+    pub unpaid: Vec<Order>,
     pub shows: Arc<[NextShow]>,
     pub now_ms: u64,
 }
@@ -108,11 +109,11 @@ impl Reminders {
         let mut all: Vec<Reminder> = orders.iter().filter_map(Reminder::of_order).collect();
         all.extend(places.iter().filter_map(Reminder::of_place).chain(parties.into_iter().map(Reminder::of_party)));
         all.sort_by_key(|reminder| (!reminder.is_due, reminder.left_s.unwrap_or(u64::MAX)));
-        Reminders { all, has_unpaid_order: orders.iter().any(Order::is_payable), shows, now_ms }
+        Reminders { all, unpaid: orders.into_iter().filter(Order::is_payable).collect(), shows, now_ms }
     }
 
     pub fn of_shows(shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
-        Reminders { all: Vec::new(), has_unpaid_order: false, shows, now_ms }
+        Reminders { all: Vec::new(), unpaid: Vec::new(), shows, now_ms }
     }
 
     /// Returns the first reminders that lead to other pages than `here`, one for each page.

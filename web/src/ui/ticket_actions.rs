@@ -8,7 +8,7 @@ use super::held::Held;
 use crate::client::error::translated;
 
 /// The obstacles that a ticket can have while its holder sees it.
-const OBSTACLES: [Obstacle; 12] = [
+const OBSTACLES: [Obstacle; 14] = [
     Obstacle::Admitted,
     Obstacle::Offered,
     Obstacle::Listed,
@@ -21,13 +21,15 @@ const OBSTACLES: [Obstacle; 12] = [
     Obstacle::BoxOffice,
     Obstacle::TooManyOffers,
     Obstacle::Migrating,
+    Obstacle::SentBySeller,
+    Obstacle::ShowCancelled,
 ];
 
 fn message(code: &str) -> String {
     match OBSTACLES.into_iter().find(|obstacle| obstacle.code() == code) {
         Some(obstacle) => format!("{}.", translated(code, "", obstacle_message(obstacle)).trim_end_matches('.')),
         None if code == Obstacle::Transferred.code() => t!("transfer-only-person-who-paid").into(),
-        None => t!("transfer-not-available-yet").into(),
+        None => t!("transfer-cannot-be-passed-on").into(),
     }
 }
 

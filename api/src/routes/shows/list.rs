@@ -62,6 +62,8 @@ pub struct ShowsQuery {
     min_price: Option<String>,
     /// The maximum `lowestPrice`.
     max_price: Option<String>,
+    /// `true`: `minPrice` and `maxPrice` are met by any free ticket, and not only by the cheapest.
+    any_price: Option<bool>,
     /// An ISO 4217 code, such as `USD`.
     currency: Option<String>,
 }
@@ -86,6 +88,7 @@ struct Wanted {
     to_ms: Option<u64>,
     ends_from_ms: Option<u64>,
     prices: PriceRange,
+    any_price: bool,
 }
 
 fn given(text: &Option<String>) -> Option<&str> {
@@ -105,6 +108,7 @@ impl ShowsQuery {
             to_ms: time_ms(&self.to, "to")?,
             ends_from_ms: time_ms(&self.ends_from, "endsFrom")?,
             prices: PriceRange::read(given(&self.min_price), given(&self.max_price), given(&self.currency))?,
+            any_price: self.any_price == Some(true),
         })
     }
 
@@ -226,6 +230,15 @@ impl Scan<'_> {
         }
     }
 
+    fn has_price(&self, state: &Ledger, id: ShowId, stocked: &StockedShow) -> Result<bool, StoreError> {
+        let (prices, currency) = (&self.wanted.prices, stocked.show.currency);
+        let is_lowest = prices.has(stocked.availability.lowest);
+        let from_minor = prices.min.and_then(|min| min.to_minor(currency).ok());
+        let Some(from_minor) = from_minor.filter(|_| self.wanted.any_price && !is_lowest) else { return Ok(is_lowest) };
+        let dearer = query::lowest_price_from(state, (id, &stocked.show), from_minor, self.now_ms)?;
+        Ok(prices.has(dearer.map(|minor| (minor, currency))))
+    }
+
     /// Returns at most `limit` matching shows of the next page of an index.
     fn page(&mut self, state: &Ledger, source: &Source, after: Option<&Cursor>, limit: usize) -> Rows<StockedShow> {
         let page = self.rows(state, source, after, if self.wanted.is_filtered() { PAGE_ROWS_MAX } else { limit })?;
@@ -248,7 +261,7 @@ impl Scan<'_> {
                 }
                 _ => {}
             }
-            if self.wanted.prices.has(stocked.availability.lowest) {
+            if self.has_price(state, id, &stocked)? {
                 rows.push(stocked);
             }
             if rows.len() == limit && at + 1 < count {

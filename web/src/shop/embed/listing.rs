@@ -42,7 +42,7 @@ impl Subject {
             Subject::Show(id) => Ok(vec![Show::read(api, &id.to_string()).await?]),
             Subject::Dates(id) => {
                 let show = Show::read(api, &id.to_string()).await?;
-                let response = api.get(dates::path(&show, now_ms, DATES_MAX, "")).send().await?;
+                let response = api.get(dates::path(&show, now_ms, DATES_MAX, (0, ""))).send().await?;
                 dates::listed(&show, now_ms, &response)
             }
             Subject::Organiser(id) => {
@@ -80,7 +80,9 @@ impl Listing {
             let shows = self.shows.iter();
             let (rows, note): (Vec<Row>, &str) = match self.subject {
                 Subject::Show(_) => (shows.flat_map(Row::of_show_and_prices).collect(), ""),
-                Subject::Dates(_) => (shows.map(Row::of_date).collect(), t!("event-there-no-further-dates")),
+                Subject::Dates(_) => {
+                    (shows.map(|show| Row::of_date(show, &self.shows)).collect(), t!("event-there-no-further-dates"))
+                }
                 Subject::Organiser(_) => (shows.map(Row::of_show).collect(), t!("organiser-no-coming-events")),
             };
             let note = if rows.is_empty() { note } else { "" };

@@ -49,9 +49,14 @@ impl Row {
         }
     }
 
-    /// Returns the row of a show among the dates of its production.
-    pub fn of_date(show: &Show) -> Row {
-        Row { title: period(show), detail: in_one_line(&[show.place(), show.move_label()]), ..Row::of_show(show) }
+    /// Returns the row of a show among the dates of its production. It has its name if they have several.
+    pub fn of_date(show: &Show, all: &[Show]) -> Row {
+        let name = if all.iter().all(|other| other.name == show.name) { "" } else { show.name.as_str() };
+        Row {
+            title: period(show),
+            detail: in_one_line(&[name.into(), show.place(), show.move_label()]),
+            ..Row::of_show(show)
+        }
     }
 
     /// Returns the row of a show, and one for each price on its page. An open show has only its lowest price.

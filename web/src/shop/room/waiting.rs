@@ -74,6 +74,7 @@ impl RoomPage {
     /// `assets/room.js` has the same words.
     fn wait_message(&self) -> String {
         match self.wait_s().div_ceil(60) {
+            _ if self.room.is("paused") => t!("room-wait-unknown").into(),
             0 | 1 => t!("room-under-a-minute").into(),
             minutes => t!("count-min", count = minutes),
         }

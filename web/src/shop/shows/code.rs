@@ -117,7 +117,7 @@ fn route(show: &str) -> String {
 /// Reads a show without a code. It is the same for all visitors but those with an unpaid order, and its organiser's
 /// staff, who also see a draft.
 async fn without_code(visit: &Visit, id: &str) -> Result<Show, PageError> {
-    if visit.method.is_safe() && !visit.reminders.has_unpaid_order {
+    if visit.method.is_safe() && visit.reminders.unpaid.is_empty() {
         let is_staff = |show: &Show| show.organiser_id.as_ref().is_some_and(|it| visit.may(it, Permission::View));
         match visit.shared(id, Show::read(&visit.public_api(), id)).await {
             Ok(show) if !is_staff(&show) => return Ok(Arc::unwrap_or_clone(show)),

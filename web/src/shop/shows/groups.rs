@@ -39,6 +39,14 @@ impl Group {
         }
     }
 
+    /// Returns what the titles of numbered seats add to the event and the place, such as `Behind a pillar`.
+    pub fn titles(&self) -> String {
+        let seats = self.tickets.iter().filter(|ticket| seat_number(ticket).is_some());
+        let mut titles: Vec<String> = seats.map(|it| it.seat.kind_in(&it.title, &Default::default())).collect();
+        titles.dedup();
+        in_one_line(&titles)
+    }
+
     /// `2 tickets · $124.00`
     pub fn summary(&self) -> String {
         in_one_line(&[t!("count-tickets", count = self.tickets.len()), self.total()])

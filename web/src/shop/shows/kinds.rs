@@ -8,6 +8,7 @@ use holdfast_language::t;
 use serde_json::{Value, json};
 
 use super::code::{BuyersShow, CODE};
+use super::unpaid::check_released;
 use crate::client::error::PageError;
 use crate::shop::placing::{self, Placed};
 use crate::ui::form::Form;
@@ -19,8 +20,8 @@ use crate::ui::visit::Visit;
 /// The largest party that the ledger seats together.
 pub const PARTY_MAX: usize = holdfast_ledger::limits::PARTY_MAX;
 /// These start the names of the fields with the number of tickets at a standard price, and at a named one.
-const STANDARD: &str = "standard-";
-const NAMED: &str = "named-";
+pub const STANDARD: &str = "standard-";
+pub const NAMED: &str = "named-";
 /// Starts the name of the field with a category's [`fingerprint`], in a form that has a number for each kind.
 const SEEN: &str = "seen-";
 /// The field with the prices that a discount gave when the form was shown.
@@ -163,8 +164,21 @@ pub fn standard_field(category: &Category) -> String {
     format!("{STANDARD}{}", category.id)
 }
 
-fn named_field(category: &Category, number: usize) -> String {
+/// The prices that a code opens are numbered last, so that a code changes no other field.
+fn named_field(category: &Category, at: usize) -> String {
+    let rank = |at: usize| (category.prices[at].needs_code, at);
+    let number = (0..category.prices.len()).filter(|other| rank(*other) < rank(at)).count();
     format!("{NAMED}{}-{number}", category.id)
+}
+
+/// Returns the field of the price at a position among a category's named ones, or of its current price.
+pub fn field_of(category: &Category, named: Option<usize>) -> String {
+    named.map_or_else(|| standard_field(category), |at| named_field(category, at))
+}
+
+/// Returns whether a field has the number of tickets of a kind.
+pub fn is_number(field: &str) -> bool {
+    field.starts_with(STANDARD) || field.starts_with(NAMED)
 }
 
 /// Returns a category with all its prices, so that a change since the buyer saw them is noticed.
@@ -179,9 +193,9 @@ pub fn party_max(show: &Show) -> usize {
     show.tickets_per_buyer_max.unwrap_or(PARTY_MAX).clamp(1, PARTY_MAX)
 }
 
-/// Returns whether a form has a number for each kind. A released one has one category, and the size of the party.
+/// Returns whether a form has a number for each kind. That of a waiting list has one category, and the size of the party.
 fn is_by_kind(form: &Form) -> bool {
-    form.fields().iter().any(|(name, _)| name.starts_with(STANDARD))
+    form.fields().iter().any(|(name, _)| is_number(name))
 }
 
 /// Returns the number of tickets in a form.
@@ -199,10 +213,15 @@ pub fn quantity_in(form: &Form, category: &str) -> usize {
             .filter(|_| category_id(form).starts_with(category))
             .unwrap_or_default();
     }
+    quantity_of(form.fields(), category)
+}
+
+/// Adds up the numbers among these fields, like [`quantity_in`].
+pub fn quantity_of(fields: &[(String, String)], category: &str) -> usize {
     let is_kind = |name: &str| {
         name.strip_prefix(STANDARD).or(name.strip_prefix(NAMED)).is_some_and(|id| id.starts_with(category))
     };
-    let kinds = form.fields().iter().filter(|(name, _)| is_kind(name));
+    let kinds = fields.iter().filter(|(name, _)| is_kind(name));
     kinds.filter_map(|(_, count)| count.trim().parse().ok()).fold(0, usize::saturating_add)
 }
 
@@ -240,6 +259,41 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value,
     let names: Vec<&str> = names.collect();
     let party = json!({ "quantity": tickets, "categoryId": category.id, "maxPrice": highest, "priceNames": names });
     Ok(Some((party, current.first().map(|it| &it.name) != current.last().map(|it| &it.name))))
+}
+
+/// Returns the parties that come with a form's ticked seats: its standing tickets and add-ons. The second value tells
+/// whether some have a later step.
+pub async fn standing_parties(visit: &Visit, id: &str, form: &Form) -> Result<(Vec<Value>, bool), PageError> {
+    if quantity_of(form.fields(), "") == 0 {
+        return Ok((Vec::new(), false));
+    }
+    let show = BuyersShow::read(visit, id).await?.show;
+    let seated = show.categories.iter().filter(|it| it.seated).map(|it| quantity_of(form.fields(), &it.id));
+    parties(
+        &show,
+        form,
+        |category| !category.seated,
+        seated.fold(quantity_of(form.fields(), ""), usize::saturating_sub),
+    )
+}
+
+/// Returns the parties of some categories, in which the form has `tickets`, and whether some have a later step.
+fn parties(
+    show: &Show,
+    form: &Form,
+    is_wanted: fn(&Category) -> bool,
+    tickets: usize,
+) -> Result<(Vec<Value>, bool), PageError> {
+    // The pages of an order lead with its first line, which should admit.
+    let mut categories = Vec::from_iter(show.categories.iter().filter(|category| is_wanted(category)));
+    categories.sort_by_key(|category| category.is_add_on());
+    let parties = categories.into_iter().filter_map(|category| party(show, category, form).transpose());
+    let (parties, passes_limit): (Vec<Value>, Vec<bool>) = parties.collect::<Result<_, _>>()?;
+    // A number for a price or a category that is gone must not become a smaller order.
+    if parties.iter().filter_map(|party| party["quantity"].as_u64()).sum::<u64>() != tickets as u64 {
+        return Err(PageError::bad("price_changed", t!(PRICE_CHANGED)));
+    }
+    Ok((parties, passes_limit.contains(&true)))
 }
 
 /// The order that a form asks for, at the prices that it has shown.
@@ -282,15 +336,8 @@ pub async fn choice(visit: &Visit, id: &str, form: &Form) -> Result<Choice, Page
     if quantity(form) == 0 || add_ons.fold(quantity(form), usize::saturating_sub) > party_max(&show) {
         return Err(PageError::bad("invalid", &t!("event-choose-to-count-tickets", count = party_max(&show))));
     }
-    // The pages of an order lead with its first line, which should admit.
-    let mut categories = Vec::from_iter(&show.categories);
-    categories.sort_by_key(|category| category.is_add_on());
-    let parties = categories.into_iter().filter_map(|category| party(&show, category, form).transpose());
-    let (parties, passes_limit): (Vec<Value>, Vec<bool>) = parties.collect::<Result<_, _>>()?;
-    // A number for a price or a category that is gone must not become a smaller order.
-    if parties.iter().filter_map(|party| party["quantity"].as_u64()).sum::<u64>() != quantity(form) as u64 {
-        return Err(PageError::bad("price_changed", t!(PRICE_CHANGED)));
-    }
+    let (parties, passes_limit) = parties(&show, form, |_| true, quantity(form))?;
+    check_released(visit, &show.id, form).await?;
     let body = json!({ "parties": parties, CODE: code.valid });
-    Ok(Choice { path: format!("/api{}/orders", show.path()), body, passes_limit: passes_limit.contains(&true) })
+    Ok(Choice { path: format!("/api{}/orders", show.path()), body, passes_limit })
 }

@@ -19,6 +19,7 @@ use super::overview::{Overview, SECTIONS_MAX, in_list_order};
 use super::plan::{Part, Plan, Seat, Segment};
 use super::plan_cache::{PlanCache, SectionStock, WHOLE_SEATS_MAX, read_plan, read_sections, read_venue};
 use super::staff_seats::StaffSeats;
+use super::unpaid;
 use super::view::View;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
@@ -75,6 +76,8 @@ pub struct SeatMap {
     seats_max: Option<usize>,
     /// The ids of the tickets that are ticked.
     pub ticked: Vec<String>,
+    /// The ids of the tickets that the visitor holds, and can choose again.
+    own: Vec<String>,
     elsewhere: Vec<SeatElsewhere>,
     /// The seats do not exist yet.
     is_preview: bool,
@@ -107,6 +110,7 @@ impl SeatMap {
         Ok(SeatMap {
             is_large: seats > WHOLE_SEATS_MAX,
             is_live: !show.is_draft(),
+            own: unpaid::lines(visit, &show.id).iter().map(|line| line.id.to_string()).collect(),
             is_open: show.closed.is_none(),
             seats_max: show.tickets_per_buyer_max,
             drawn: Some(visit.pages.cache::<DrawnSeats>()),
@@ -185,6 +189,7 @@ impl SeatMap {
             is_open: false,
             seats_max: None,
             ticked: Vec::new(),
+            own: Vec::new(),
             elsewhere: Vec::new(),
             is_preview: false,
             staff: None,
@@ -281,7 +286,7 @@ impl SeatMap {
             label: &seat.label,
             x: seat.x,
             y: seat.y,
-            is_free: seat.free,
+            is_free: seat.free || self.own.contains(&seat.ticket_id),
             is_ticked: self.ticked.contains(&seat.ticket_id),
             note: self.staff_note(seat),
         });

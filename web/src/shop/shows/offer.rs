@@ -3,7 +3,7 @@
 use holdfast_language::t;
 use serde::Deserialize;
 
-use super::kinds::{Kind, fingerprint, party_max, standard_field};
+use super::kinds::{Kind, PARTY_MAX, fingerprint, party_max, standard_field};
 use crate::client::api::query;
 use crate::ui::views::{Category, Show, seats_label};
 use crate::ui::visit::Visit;
@@ -75,6 +75,12 @@ impl Offer {
     /// Names a kind for a screen reader.
     pub fn label(&self, kind: &Kind) -> String {
         if kind.name.is_empty() { self.name.clone() } else { format!("{}, {}", self.name, kind.name) }
+    }
+
+    /// Returns how many tickets of a kind one order can have.
+    pub fn most(&self, show: &Show, kind: &Kind) -> usize {
+        let party_max = if self.is_add_on { PARTY_MAX } else { party_max(show) };
+        party_max.min(self.largest).min(kind.most)
     }
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[BestSeats]) -> Offer {

@@ -218,12 +218,7 @@ pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage 
 async fn lock(visit: &Visit, field: &str, key: &str) -> Result<Response, PageError> {
     let line = |(id, price): (&str, &str)| json!({ "ticketId": id, "price": price });
     let tickets: Vec<Value> = lines_of(field).into_iter().map(line).collect();
-    place(visit, json!({ "tickets": tickets }), key, "").await
-}
-
-/// Sends an order for specific tickets, and leads to its page with `query`.
-pub async fn place(visit: &Visit, body: Value, key: &str, query: &'static str) -> Result<Response, PageError> {
-    Ok(placing::replacing(visit, "/api/orders", body, key).await?.lead_on(|_| query))
+    Ok(placing::replacing(visit, "/api/orders", json!({ "tickets": tickets }), key).await?.lead_on(|_| ""))
 }
 
 /// `POST /shows/{id}/hold`: locks the chosen group. Tickets without seat numbers that another buyer has just taken are

@@ -11,12 +11,13 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::code::{BuyersShow, Code};
 use super::heading::{Heading, quantities};
-use super::kinds::{Kind, PARTY_MAX, PRICE_CHANGED, category_id, choice, party_max, quantity};
+use super::kept::KeptChoice;
+use super::kinds::{Kind, PRICE_CHANGED, category_id, choice, party_max, quantity};
 use super::map::SeatMap;
 use super::offer::{BestSeats, Offer};
 use super::seat_map;
 use super::seat_prices::SeatPrices;
-use super::view::View;
+use super::unpaid::{self, Released};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::guest;
@@ -46,8 +47,10 @@ pub struct OrganisedPage {
     waiting: Vec<Waiting>,
     is_organiser: bool,
     admission: Admission,
-    /// The form, as it was sent.
+    kept: KeptChoice,
+    /// The same choice, by its fields.
     form_state: FormState,
+    released: Vec<Released>,
     alert: String,
     key: String,
 }
@@ -59,19 +62,19 @@ impl OrganisedPage {
 
     /// Returns how many tickets of a kind the visitor can order.
     fn most(&self, offer: &Offer, kind: &Kind) -> usize {
-        let party_max = if offer.is_add_on { PARTY_MAX } else { party_max(&self.show) };
-        if self.is_open() { party_max.min(offer.largest).min(kind.most) } else { 0 }
+        if self.is_open() { offer.most(&self.show, kind) } else { 0 }
     }
 
     fn is_first_add_on(&self, offer: &Offer) -> bool {
         self.offers.iter().find(|other| other.is_add_on).is_some_and(|first| first.id == offer.id)
     }
 
-    /// Returns the number that was sent. In a new form, a single line has the whole party, and several all have 0.
+    /// Returns the number that was chosen. In a new form, a single line has the whole party, and several all have 0.
     fn count(&self, offer: &Offer, kind: &Kind) -> usize {
         let tickets = self.offers.iter().filter(|offer| !offer.is_add_on);
         let lines = tickets.flat_map(|offer| offer.kinds.iter().filter(|kind| self.most(offer, kind) > 0));
-        let is_single = lines.count() == 1 && kind.is_for_all && self.is_chosen(offer) && self.alert.is_empty();
+        let is_new = self.alert.is_empty() && self.kept.0.is_empty();
+        let is_single = lines.count() == 1 && kind.is_for_all && self.is_chosen(offer) && is_new;
         let default = if is_single { self.wanted } else { 0 };
         self.form_state.value(&kind.field).parse().unwrap_or(default).min(self.most(offer, kind))
     }
@@ -95,7 +98,8 @@ impl OrganisedPage {
             format!("{} {} {:?} {kinds:?}", offer.value, offer.ticket_ids, offer.shortage)
         });
         let discount = self.show.discount_json().unwrap_or_default();
-        xxh3_64(format!("{} {}{discount}", self.is_open(), offers.collect::<String>()).as_bytes())
+        let released: String = self.released.iter().map(|order| order.id.as_str()).collect();
+        xxh3_64(format!("{} {}{discount}{released}", self.is_open(), offers.collect::<String>()).as_bytes())
     }
 
     fn is_chosen(&self, offer: &Offer) -> bool {
@@ -110,6 +114,11 @@ impl OrganisedPage {
     /// Returns whether the page leads to the waiting room.
     fn offers_room(&self) -> bool {
         self.admission.offers_room(&self.show) && !self.is_organiser && !self.needs_sign_in()
+    }
+
+    /// Returns the URL of the sign-in that leads back to this choice.
+    fn sign_in(&self) -> String {
+        sign_in_to(&self.kept.on_page(&self.show.path(), self.wanted))
     }
 
     fn needs_sign_in(&self) -> bool {
@@ -129,20 +138,30 @@ impl OrganisedPage {
 
 /// Returns the page for a party of `tickets`; 0 if the visitor has not chosen.
 pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> OrganisedPage {
-    let BuyersShow { show, code } = read;
-    let largest = show.categories.iter().map(|category| category.largest_group).max();
-    let is_for_one = show.discount.as_ref().is_some_and(|discount| discount.left == Some(1));
-    let default = if largest == Some(1) || is_for_one { 1 } else { 2 };
-    let wanted = if tickets == 0 { default } else { tickets }.min(party_max(&show));
+    let BuyersShow { mut show, code } = read;
+    unpaid::free_own(visit, &mut show);
+    let kept = KeptChoice::read(visit, &show);
+    let admitting = || show.categories.iter().filter(|category| !category.is_add_on());
+    let is_for_one = show.discount.as_ref().is_some_and(|discount| discount.left == Some(1))
+        || admitting().map(|category| category.largest_group).max() == Some(1)
+        || admitting().all(|category| category.capacity.0 <= 1);
+    let chosen = admitting().map(|category| kept.quantity_in(&category.id)).fold(0, usize::saturating_add);
+    let wanted = [chosen, tickets].into_iter().find(|count| *count > 0).unwrap_or(if is_for_one { 1 } else { 2 });
+    let wanted = wanted.min(party_max(&show));
     let stocked = show.categories.iter().filter(|category| category.capacity.0 > 0);
     let best = BestSeats::read(visit, &show, wanted, &code.valid).await;
     let mut offers: Vec<Offer> = stocked.map(|category| Offer::new(&show, category, wanted, &best)).collect();
     offers.sort_by_key(|offer| offer.is_add_on);
     // Without the map, the page still sells the best seats.
-    let map = match show.seats() > 0 && !show.is_cancelled() {
-        true => SeatMap::of_plan(visit, &show, View::default()).await.ok(),
+    let mut map = match show.seats() > 0 && !show.is_cancelled() {
+        true => SeatMap::of_plan(visit, &show, kept.view()).await.ok(),
         false => None,
     };
+    let (mut seat_prices, form_state) = (SeatPrices::of(&show), kept.form_state());
+    if let Some(map) = &mut map {
+        map.tick(visit, kept.view().tickets()).await;
+        seat_prices.list(visit, &map.ticked, &form_state).await;
+    }
     let fitting = || offers.iter().filter(|offer| offer.shortage.is_none() && !offer.by_name_only && !offer.is_add_on);
     // A buyer with a code has come for its price.
     let has_code = |kind: &Kind| (kind.needs_code || !kind.discounted.is_empty()) && kind.is_open();
@@ -159,7 +178,7 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
         offers,
         code,
 
-        seat_prices: SeatPrices::of(&show),
+        seat_prices,
         map,
         waiting,
         is_organiser: show
@@ -167,8 +186,11 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
             .as_ref()
             .is_some_and(|organiser| visit.may(organiser, holdfast_ledger::entities::Permission::View)),
         admission: Admission::read(visit, &show).await,
+        // The order asks again if they cannot be read.
+        released: unpaid::released(visit, &show.id).await.unwrap_or_default(),
         show,
-        form_state: FormState::default(),
+        kept,
+        form_state,
         alert: String::new(),
         key: fresh_key(),
     };
@@ -185,13 +207,12 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
         return Err(error);
     }
     let mut shown = page_of(visit, BuyersShow::read(visit, id).await?, quantity(form)).await;
-
     if shown.offers.iter().any(|offer| offer.id == category_id(form) && offer.shortage.is_none() && !offer.is_add_on) {
         shown.chosen = category_id(form).to_string();
     }
     let alert =
         if error.code() == "above_max_price" { format!("{}.", t!(PRICE_CHANGED)) } else { refusal_message(&error) };
-    page(error.status, &OrganisedPage { alert, form_state: form.form_state(), ..shown })
+    page(error.status, &OrganisedPage { alert, ..shown })
 }
 
 /// `POST /shows/{id}/best`: locks the ticked seats, or else the best of a category, at the prices that were shown.
@@ -208,7 +229,7 @@ pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form
     }
     guest::if_needed(parts, visit, form, |visit, form| async move {
         if visit.is_anonymous() {
-            return Ok(go(&sign_in_to(&format!("{}?tickets={}", visit.page(), quantity(&form)))));
+            return Ok(go(&sign_in_to(&KeptChoice::of(&form).on_page(visit.page(), quantity(&form)))));
         }
         match chosen.place(&visit, &form).await {
             Ok(placed) if chosen.passes_limit => Ok(placed.lead_on(|_| "?done=next-price")),

@@ -6,20 +6,21 @@ use axum::response::{IntoResponse, Response};
 use holdfast_language::t;
 use http::request::Parts;
 use http::{StatusCode, Uri};
-use serde_json::json;
 
 use super::code::{BuyersShow, CODE, Code};
 use super::groups::lines_of;
-use super::kinds::{SEEN_DISCOUNT, check_discount};
+use super::kept::KeptChoice;
+use super::kinds::{Kind, NAMED, SEEN_DISCOUNT, STANDARD, check_discount, standing_parties};
 use super::map::SeatMap;
-use super::open::place;
+use super::offer::Offer;
 use super::seat_prices::{PRICE, SeatPrices, lacks_price, order_lines};
 use super::stock_cache::StockCache;
+use super::unpaid::{self, Released};
 use super::view::View;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
-use crate::shop::guest;
 use crate::shop::room::admission::Admission;
+use crate::shop::{guest, placing};
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money;
@@ -36,6 +37,10 @@ struct SeatMapPage {
     map: SeatMap,
     code: Code,
     seat_prices: SeatPrices,
+    /// The standing tickets and add-ons that the buyer has chosen on the show's page.
+    offers: Vec<Offer>,
+    form_state: FormState,
+    released: Vec<Released>,
     /// The seats are ticked, and the page asks for their prices.
     asks_prices: bool,
     admission: Admission,
@@ -46,6 +51,14 @@ struct SeatMapPage {
 impl SeatMapPage {
     fn money_pattern(&self) -> String {
         money::pattern(&self.show.currency)
+    }
+
+    fn most(&self, offer: &Offer, kind: &Kind) -> usize {
+        offer.most(&self.show, kind)
+    }
+
+    fn count(&self, offer: &Offer, kind: &Kind) -> usize {
+        self.form_state.value(&kind.field).parse().unwrap_or(0).min(self.most(offer, kind))
     }
 
     /// Ticks the seats that are nearest to the ticked ones, of which `lost` is taken. Returns the message that says so.
@@ -63,7 +76,12 @@ impl SeatMapPage {
 
 async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, PageError> {
     let Query(view) = Query::<View>::try_from_uri(uri).unwrap_or_default();
-    let BuyersShow { show, code } = BuyersShow::read(visit, id).await?;
+    let BuyersShow { mut show, code } = BuyersShow::read(visit, id).await?;
+    unpaid::free_own(visit, &mut show);
+    let kept = KeptChoice::read(visit, &show);
+    let view = View { choice: kept.0.clone(), ..view };
+    let chosen = show.categories.iter().filter(|it| !it.seated && kept.quantity_in(&it.id) > 0);
+    let offers = chosen.map(|category| Offer::new(&show, category, 1, &[])).collect();
     let mut map = if show.is_organised() {
         SeatMap::of_plan(visit, &show, view).await?
     } else {
@@ -75,17 +93,29 @@ async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, Page
     map.is_open &= !admission.needs_pass;
     let chrome = Chrome::new(visit, "home");
     let (seat_prices, alert) = (SeatPrices::of(&show), code.problem.to_string());
-    Ok(SeatMapPage { chrome, show, map, code, seat_prices, asks_prices: false, admission, alert, key: fresh_key() })
+    let (form_state, released) = (kept.form_state(), unpaid::released(visit, &show.id).await?);
+    Ok(SeatMapPage {
+        chrome,
+        show,
+        map,
+        code,
+        seat_prices,
+        offers,
+        form_state,
+        released,
+        asks_prices: false,
+        admission,
+        alert,
+        key: fresh_key(),
+    })
 }
 
 /// `GET /shows/{id}/seats`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let mut shown = page_of(&visit, &id, &uri).await?;
-    let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(&uri).unwrap_or_default();
-    let sent = FormState::of(&pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect::<Vec<_>>());
     let brought = shown.map.view.tickets();
     shown.map.tick(&visit, brought).await;
-    shown.seat_prices.list(&visit, &shown.map.ticked, &sent).await;
+    shown.seat_prices.list(&visit, &shown.map.ticked, &shown.form_state).await;
     ok(&shown)
 }
 
@@ -112,7 +142,9 @@ fn ticked(form: &Form) -> Vec<String> {
 /// choice of prices comes without one, and the response asks for it.
 async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Result<Response, PageError> {
     if visit.is_anonymous() {
-        return Ok(go(&sign_in_to(visit.page())));
+        let Query(view) = Query::<View>::try_from_uri(&uri).unwrap_or_default();
+        let query = view.query_with(&KeptChoice::of(&form).0);
+        return Ok(go(&sign_in_to(&format!("/shows/{}/seats{query}", encoded(&id)))));
     }
     visit.begin_purchase();
     let seats = seats(&form);
@@ -132,17 +164,28 @@ async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Result<R
     {
         return rejected(&visit, &id, &uri, &form, error).await;
     }
-    let (lines, passes_limit) = order_lines(&visit, &form, &seats).await;
-    let body = json!({ "tickets": lines, CODE: form.get(CODE) });
-    let query = if passes_limit { "?done=next-price" } else { "" };
-    let locked = match seats.is_empty() {
-        true => Err(PageError::bad("required", t!("event-choose-at-least-one-seat"))),
-        false => place(&visit, body, &form.key_for(&["seat", PRICE, STEPS, CODE]), query).await,
-    };
-    match locked {
+    match lock(&visit, &id, &form, &seats).await {
         Err(error) if error.is_correctable() => rejected(&visit, &id, &uri, &form, error).await,
         result => result,
     }
+}
+
+/// Orders the ticked seats with the form's standing tickets and add-ons, and leads to the checkout.
+async fn lock(visit: &Visit, id: &str, form: &Form, seats: &str) -> Result<Response, PageError> {
+    if seats.is_empty() {
+        return Err(PageError::bad("required", t!("event-choose-at-least-one-seat")));
+    }
+    let (parties, parties_pass_limit) = standing_parties(visit, id, form).await?;
+    if !parties.is_empty() && !visit.is_raised {
+        return Err(PageError::bad("seats_alone", t!("event-seats-alone-for-now")));
+    }
+    unpaid::check_released(visit, id, form).await?;
+    let (lines, passes_limit) = order_lines(visit, form, seats).await;
+    let (path, mut body) = placing::request(id, lines, parties);
+    body[CODE] = form.get(CODE).into();
+    let key = form.key_for(&["seat", PRICE, STEPS, CODE, STANDARD, NAMED]);
+    let query = if passes_limit || parties_pass_limit { "?done=next-price" } else { "" };
+    Ok(placing::replacing(visit, &path, body, &key).await?.lead_on(|_| query))
 }
 
 /// Responds with the map and the reason why its form was rejected.
@@ -168,7 +211,7 @@ async fn rejected(visit: &Visit, id: &str, uri: &Uri, form: &Form, error: PageEr
         alert
     } else if error.code() == "price_not_available" && !shown.code.problem.is_empty() {
         shown.code.problem.into()
-    } else if error.code() == "price_changed" {
+    } else if ["price_changed", "above_max_price"].contains(&error.code()) {
         t!("event-price-changed-meanwhile-nothing-held").into()
     } else {
         refusal_message(&error)

@@ -1,4 +1,4 @@
-//! The part of a seat map that a visitor looks at, and the seats that they bring along from other parts.
+//! The part of a seat map that a visitor looks at, and the choice that they bring along from other parts.
 
 use axum::extract::{Path, Query};
 use axum::response::Response;
@@ -7,6 +7,7 @@ use http::Uri;
 use serde::Deserialize;
 
 use super::groups::lines_of;
+use super::kinds::is_number;
 use super::seat_prices::PRICE;
 use crate::client::api::encoded;
 use crate::ui::form::Form;
@@ -22,7 +23,7 @@ pub struct View {
     pub section: Option<String>,
     /// Counts the pages of a very large section, or of very many sections, from 0.
     pub part: usize,
-    /// The fields of the order form with the ticked seats and their prices.
+    /// The fields of the order form with the ticked seats, their prices, and the numbers of other tickets.
     pub choice: Vec<(String, String)>,
 }
 
@@ -31,9 +32,10 @@ impl From<Vec<(String, String)>> for View {
         let value = |wanted: &str| fields.iter().find(|(name, _)| name == wanted).map(|(_, value)| value.clone());
         let (section, part) = (value("section"), value("part").and_then(|part| part.parse().ok()).unwrap_or(0));
         let is_choice = |(name, value): &(String, String)| {
-            (name == "seat" || name.starts_with(PRICE)) && name.len() + value.len() <= VALUE_BYTES_MAX
+            let is_counted = is_number(name) && value.trim().parse::<usize>().is_ok_and(|number| number > 0);
+            (name == "seat" || name.starts_with(PRICE) || is_counted) && name.len() + value.len() <= VALUE_BYTES_MAX
         };
-        View { section, part, choice: fields.into_iter().filter(is_choice).take(2 * ORDER_TICKETS_MAX).collect() }
+        View { section, part, choice: fields.into_iter().filter(is_choice).take(3 * ORDER_TICKETS_MAX).collect() }
     }
 }
 

@@ -4,6 +4,7 @@ use holdfast_language::t;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::show::{Picture, Show};
+use crate::client::api::encoded;
 use crate::ui::money::AmountExt;
 use crate::ui::when::VenueTime;
 
@@ -34,6 +35,8 @@ pub struct Card {
     pub dates: Vec<Card>,
     /// The number of dates beyond those.
     pub more_dates: usize,
+    /// The start of its first date, if a filter has left out earlier ones. Otherwise empty.
+    pub dates_from: String,
 }
 
 impl Card {
@@ -50,6 +53,7 @@ impl Card {
             tag: off.map(|words| Tag { tone: "off", words }).or(scarce),
             dates: Vec::new(),
             more_dates: 0,
+            dates_from: String::new(),
         }
     }
 
@@ -71,7 +75,10 @@ impl Card {
     /// Returns the page with all its dates. That keeps a code in the query of its path.
     pub fn all_dates(&self) -> String {
         let (page, query) = self.path.split_at(self.path.find('?').unwrap_or(self.path.len()));
-        format!("{page}/dates{query}")
+        match self.dates_from.as_str() {
+            "" => format!("{page}/dates{query}"),
+            from => format!("{page}/dates{query}{}from={}", if query.is_empty() { '?' } else { '&' }, encoded(from)),
+        }
     }
 
     /// Returns whether its dates start at different times of day, so that each has to name its own.

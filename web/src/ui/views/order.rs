@@ -7,10 +7,10 @@ use holdfast_events::wire::refunds::{IssueMethod, RefundState};
 use holdfast_events::wire::types::{CancelReason, OrderStatus, RefundStatus};
 use holdfast_language::t;
 
-use super::{BankTransferExt, Seat, SeatExt, in_one_line, order_number, seats_label};
+use super::{BankTransferExt, Seat, SeatExt, count_of, in_one_line, order_number, seats_label, when_of};
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::when;
-use crate::ui::when::MomentExt;
+use crate::ui::when::{MomentExt, VenueTime};
 use std::collections::BTreeMap;
 
 /// The usual maximum duration of an authorisation, in seconds.
@@ -33,6 +33,8 @@ pub trait LineExt {
     fn kind(&self) -> String;
     /// Returns its title, without a category that only repeats the seat.
     fn name(&self) -> String;
+    /// Says that its buyer has passed it on, or is reselling it.
+    fn passed_on(&self) -> Option<&'static str>;
 }
 
 impl LineExt for Line {
@@ -54,6 +56,14 @@ impl LineExt for Line {
 
     fn name(&self) -> String {
         self.seat.name_in(&self.title, &self.category)
+    }
+
+    fn passed_on(&self) -> Option<&'static str> {
+        Some(match self.custody.as_deref()? {
+            "transferred" => t!("order-ticket-transferred"),
+            "listed" => t!("order-ticket-listed"),
+            _ => t!("order-ticket-resold"),
+        })
     }
 }
 
@@ -108,6 +118,8 @@ pub trait OrderExt {
     fn title(&self) -> String;
     /// Returns the seat of the first of several tickets that are all for one event. Pages name that event once.
     fn shared_event(&self) -> Option<&Seat>;
+    /// Returns the start of its first ticket's show, or the days that its tickets for that show name.
+    fn when(&self) -> Option<VenueTime>;
     /// Returns whether each ticket is for a seat.
     fn has_seats(&self) -> bool;
     /// Returns the places of all tickets, with the seats of one row together.
@@ -200,7 +212,9 @@ impl OrderExt for Order {
         let count = self.tickets.len();
         match self.shared_event().and_then(|seat| seat.event_name.as_ref()) {
             _ if rest.is_empty() => first.name(),
-            Some(event) => t!("order-event-count-tickets", event, count),
+            Some(event) => {
+                in_one_line(&[event.to_string(), count_of(&Vec::from_iter(self.tickets.iter().map(|line| &line.seat)))])
+            }
             None if rest.iter().all(|line| line.title == first.title) => {
                 t!("order-event-count-tickets", event = first.title, count)
             }
@@ -215,6 +229,11 @@ impl OrderExt for Order {
             (&seat.event_name, &seat.venue, &seat.starts_at) == (&first.event_name, &first.venue, &first.starts_at)
         };
         (first.event_name.is_some() && !rest.is_empty() && rest.iter().all(is_alike)).then_some(first)
+    }
+
+    fn when(&self) -> Option<VenueTime> {
+        let show = self.tickets.first()?.seat.show_id;
+        when_of(&Vec::from_iter(self.tickets.iter().map(|line| &line.seat).filter(|seat| seat.show_id == show)))
     }
 
     fn has_seats(&self) -> bool {

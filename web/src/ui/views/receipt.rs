@@ -78,7 +78,8 @@ fn sale(
     }
 }
 
-fn in_current_language(view: &ReceiptView) -> Receipt {
+/// Like [`printed`], in the visitor's language, for a page that only names the document and its amounts.
+pub fn in_current_language(view: &ReceiptView) -> Receipt {
     let correction = view.correction.as_ref();
     Receipt {
         is_credit_note: view.kind == ReceiptKind::CreditNote,

@@ -1,6 +1,7 @@
 //! The seat that a ticket is for. API responses about tickets, orders, lines and sales include it alongside their own
 //! members.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use holdfast_api::model::line_category::LineCategory;
@@ -16,6 +17,24 @@ use crate::ui::when::{Moment, MomentExt, VenueTime, venue_zone};
 
 /// A seat and its event. Members that a response leaves out are `None`.
 pub type Seat = SeatView<'static>;
+
+/// Returns the start of the show that these seats are for, or their days if each names some. Add-ons do not count.
+pub fn when_of(seats: &[&Seat]) -> Option<VenueTime> {
+    let tickets = || seats.iter().filter(|seat| !seat.admits.is_add_on());
+    let mut seat = Seat::clone(seats.first()?);
+    let has_all_days = tickets().any(|seat| seat.admits.day_times.is_empty());
+    let days = tickets().filter(|_| !has_all_days).flat_map(|seat| &seat.admits.day_times);
+    seat.admits.day_times = BTreeMap::from_iter(days.map(|day| (day.number, day.clone()))).into_values().collect();
+    seat.when()
+}
+
+/// `2 tickets · 1 add-on`
+pub fn count_of(seats: &[&Seat]) -> String {
+    let add_ons = seats.iter().filter(|seat| seat.admits.is_add_on()).count();
+    let tickets = (add_ons < seats.len()).then(|| t!("count-tickets", count = seats.len() - add_ons));
+    let add_ons = (add_ons > 0).then(|| t!("count-add-ons", count = add_ons));
+    in_one_line(&[tickets.unwrap_or_default(), add_ons.unwrap_or_default()])
+}
 
 pub trait SeatExt {
     /// Says how the buyer of a loose ticket gets in.

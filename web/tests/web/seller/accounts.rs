@@ -22,6 +22,17 @@ async fn taxed_show(organiser: &mut Client, name: &str) -> (Show, [String; 2]) {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_order_has_the_amounts_of_its_receipt_in_the_language_of_its_page() {
+    let (browser, mut buyer) = Browser::with_client().await;
+    let (show, [floor, _]) = taxed_show(&mut Client::new().await, "Two Languages").await;
+    let order = show.order(&buyer, json!({"categoryId": floor, "quantity": 1})).await.is(201).id();
+    capture(&mut buyer, &order).await;
+    crate::site::languages::turn_on(json!(["en", "de"])).await;
+    browser.get("/?lang=de").await.is(303);
+    browser.get(&format!("/orders/{order}")).await.is(200).has("29,71").has_not("29.71");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_receipt_with_two_rates_is_on_the_order_as_a_page_and_as_a_pdf() {
     let ((staff, mut organiser), (browser, mut buyer)) = (Browser::with_client().await, Browser::with_client().await);
     let (show, [floor, dinner]) = taxed_show(&mut organiser, "Two Rates").await;

@@ -29,7 +29,7 @@ async fn an_organiser_sets_days_and_a_buyer_sees_them() {
     assert!(page.html.find(">Day two<") < page.html.find("id=\"add-ons\""), "add-ons come last");
     buyer.answer(page, &best, &[(&workshop, "1")]).await.is(409).has("An add-on is sold only with a ticket");
     let order = buyer.submit(&public, &best, &[(&day, "2"), (&workshop, "1")]).await.is(303).location;
-    buyer.get(&order).await.is(200).has("Day two · Sat 5 Jul");
+    buyer.get(&order).await.is(200).has("Day two · Sat 5 Jul").has("2 tickets · 1 add-on").has_not("Fri 4 Jul");
     buyer.submit(&order, &format!("{order}/pay"), &[]).await.is(303);
     buyer.get(&order).await.is(200).has(">Sat 5 Jul<").has(&format!("{public}#add-ons"));
     buyer.get(&public).await.is(200).has("Sold out").has(&workshop).has_not(&day);

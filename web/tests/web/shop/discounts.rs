@@ -41,7 +41,12 @@ async fn a_code_goes_from_the_organisers_page_to_an_order() {
     late.get(&late.hold(&here, "best").await).await.has("Pay $80.00").has_not("Discount");
 
     let form = format!("{editor}/{id}");
-    office.submit(&editor, &form, &[(&format!("limit{id}"), "0")]).await.is(409).has(&format!("id=\"limit{id}-error"));
+    let [name, off, limit] = ["name", "off", "limit"].map(|field| format!("{field}{id}"));
+    office
+        .submit(&editor, &form, &[(&name, "Friends"), (&off, "10"), (&limit, "0")])
+        .await
+        .is(409)
+        .has(&format!("id=\"limit{id}-error"));
     office.submit(&editor, &form, &[("do", "end")]).await.is(303);
     office.get(&editor).await.has(">Ended<");
     late.get(&link).await.has("This code is no longer valid");

@@ -165,8 +165,9 @@ async fn tickets_are_found_by_their_address_and_sent_again_by_an_operator() {
 async fn only_the_owner_of_an_account_confirms_an_address_that_has_guest_orders() {
     let (account, email) = Browser::signed_up().await;
     let order = bought_as(&Browser::new(), &email).await;
-    account.get("/my/tickets").await.is(200).has("No tickets yet").has("Confirm your address");
-    account.submit("/account", "/account/verification", &[]).await.is(303);
+    account.get("/my/tickets").await.is(200).has("No tickets yet").has("once you have confirmed the address");
+    account.get(&order).await.is(403).has("once you have confirmed the address").has("/account/verification");
+    // The sign-up has sent it.
     let link = verification_link(&email).await;
     // The reader may not be the one who has signed up with their address.
     Browser::new().submit(&link, "/auth/verify", &[]).await.is(409).has("href=\"/auth/signin?next=%2Fauth%2Fverify");
@@ -179,15 +180,31 @@ async fn only_the_owner_of_an_account_confirms_an_address_that_has_guest_orders(
     account.get("/my/tickets").await.is(200).has_not("/my/tickets/guest-orders");
 }
 
-/// Returns the path of the link in the email that asks an account to confirm its address.
+#[tokio::test(start_paused = true)]
+async fn a_changed_address_gets_the_link_that_the_page_announces() {
+    let ((account, _), email) = (Browser::signed_up().await, new_email());
+    let change = async |email: &str| {
+        let typed = [("email", email), ("password", PASSWORD)];
+        account.get(&account.submit("/account", "/account/email", &typed).await.is(303).location).await.is(200)
+    };
+    change(&email).await.has("We have sent a link to confirm it");
+    account
+        .submit(&verification_link(&email).await, "/auth/verify", &[])
+        .await
+        .is(200)
+        .has("Your address is confirmed");
+    change(&email.to_uppercase()).await.has("Your address is saved").has_not("We have sent");
+}
+
+/// Returns the path of the link in the last email that asks an account to confirm its address.
 async fn verification_link(email: &str) -> String {
     let user = Client::operator().await.get(&format!("/api/operator/users?q={email}")).await.body[0]["id"].clone();
     let (mut service, mut after, mut request) = (mailer().await, 0, Value::Null);
-    while request.is_null() {
+    loop {
         let page = service.get(&format!("/api/events?after={after}")).await.is(200).body;
-        let events = page["events"].as_array().filter(|events| !events.is_empty()).expect("a request");
-        let asked = events.iter().find(|it| it["type"] == "user:verification_requested" && it["data"]["id"] == user);
-        (request, after) = (asked.map_or(Value::Null, |it| it["data"]["requestId"].clone()), after + events.len());
+        let Some(events) = page["events"].as_array().filter(|events| !events.is_empty()) else { break };
+        let asked = events.iter().rfind(|it| it["type"] == "user:verification_requested" && it["data"]["id"] == user);
+        (request, after) = (asked.map_or(request, |it| it["data"]["requestId"].clone()), after + events.len());
     }
     let path = format!("/api/services/users/{}/link", user.as_str().unwrap());
     let link = service.post(&path, json!({ "request": request })).await;

@@ -3,12 +3,14 @@
 pub mod bank_transfers;
 mod buying;
 mod change_of_mind;
+mod choices;
 mod days;
 mod discounts;
 mod embed;
 pub mod events;
 mod guests;
 mod home;
+mod lists;
 mod losers;
 mod on_the_way;
 mod paying;

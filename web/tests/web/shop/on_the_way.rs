@@ -34,7 +34,12 @@ async fn a_wrong_password_keeps_the_purchase() {
     let (_, email) = Browser::signed_up().await;
     let browser = Browser::new();
     let button = browser.get(&here).await.is(200).form(&buy);
-    let asked = crowded(&browser).await.post(&buy, &filled(&button, &[])).await.is(200).has("Then you continue to the checkout");
+    let asked = crowded(&browser)
+        .await
+        .post(&buy, &filled(&button, &[]))
+        .await
+        .is(200)
+        .has("Then you continue to the checkout");
     let wrong = [("email", email.as_str()), ("password", "not the password")];
     let rejected = browser.answer(asked, SIGN_IN, &wrong).await.is(400).has("Invalid credentials");
     let form = rejected.form(SIGN_IN);

@@ -1,12 +1,11 @@
 //! The room's pages without JavaScript.
 
-use holdfast_api::{App, Quota, RateLimits, Settings, SigningKey};
+use holdfast_api::{Quota, RateLimits, Settings};
 use holdfast_testkit::client::Client;
-use holdfast_testkit::network;
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::room::Sale;
 use holdfast_testkit::shows::{Show, segment};
-use holdfast_testkit::world::{SEED, settings};
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
 
 use crate::browser::Browser;
@@ -65,9 +64,8 @@ async fn the_map_leads_to_the_room_before_seats_are_chosen_and_a_postponement_is
 
 #[tokio::test(start_paused = true)]
 async fn a_turn_that_has_ended_is_never_announced() {
-    let app = World::fresh().await.app();
-    tokio::spawn(app.clone().run_rooms());
-    let url = network::serve(app.clone());
+    let world = World::fresh().await;
+    let url = world.url.clone();
     let mut show = Show::draft(&Client::signed_up(&url).await, json!({"saleStartsAt": "2098-01-01T10:00:00Z"})).await;
     show.category(json!({"name": "Standing", "price": 20, "capacity": 10})).await;
     show.publish().await;
@@ -147,4 +145,40 @@ async fn organisers_and_operators_set_up_and_watch_rooms() {
     operator.get("/operator/rooms").await.is(200).has("value=\"25\"").has_not(&here);
     operator.submit("/operator/rooms", ceiling, &[("passesPerSecond", "")]).await.is(303);
     operator.get("/operator/rooms").await.is(200).has("at most 1000 per second").has_not("value=\"25\"");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_code_after_the_end_of_a_turn_is_rejected_at_the_checkout() {
+    let mut sale = Sale::scheduled("anonymous", 2).await;
+    let discount = json!({"name": "Half", "percent": 50, "codes": ["HALF"]});
+    sale.show.organiser.post("/api/organisers/me/discounts", discount).await.is(201);
+    sale.open().await;
+    let ([buyer, late], here) = ([(); 2].map(|()| Browser::at(&sale.world.url)), format!("/shows/{}", sale.show.id));
+    let (room, join) = (format!("{here}/room"), format!("{here}/room/join"));
+    buyer.submit(&here, &join, &[]).await.is(303);
+    sale.status_when(|room| room["called"] == 1).await;
+    let mut waiting = buyer.get(&room).await;
+    while waiting.location != here {
+        waiting = buyer.answer(waiting, &format!("{room}/enter"), &[]).await;
+    }
+    let order = buyer.hold(&here, "best").await;
+
+    // Nobody can tell when the buyer's tickets come back.
+    sale.status_when(|room| room["status"] == "paused").await;
+    late.submit(&here, &join, &[]).await.is(303);
+    late.get(&room).await.is(200).has("Not known yet").has_not("Under a minute");
+
+    tokio::time::sleep(std::time::Duration::from_secs(11 * 60)).await;
+    let rejected = buyer.submit(&order, &format!("{order}/code"), &[("code", "HALF")]).await.is(400);
+    rejected.has("your turn in the waiting room has ended").has("Pay $40.00");
+    buyer.get(&here).await.is(200).has_not("id=\"code-valid\"");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_room_for_accounts_offers_the_link_that_confirms_an_address() {
+    let sale = Sale::scheduled("account", 2).await;
+    let ((buyer, _), room) = (Browser::signed_up_at(&sale.world.url).await, format!("/shows/{}/room", sale.show.id));
+    let page = buyer.get(&room).await.is(200).has("This sale needs a confirmed address");
+    let sent = buyer.answer(page, "/account/verification", &[]).await.is(303).location;
+    buyer.get(&sent).await.is(200).has("A link is on its way").has(&format!("href=\"{room}\""));
 }

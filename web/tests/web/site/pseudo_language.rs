@@ -166,8 +166,8 @@ async fn every_page_and_pdf_is_in_the_pseudo_language() {
     let held = async || guest.get("/api/users/me/tickets").await.html.parse::<Value>().unwrap();
     let held = read_until("the payment is captured", held, |held| held[0]["resalePriceMax"] == 20).await;
     let [first, second] = [0, 1].map(|at| held[at]["ticketId"].as_str().unwrap());
-    let files = ["receipt", "answers", "calendar.ics", &format!("tickets/{first}")]
-        .map(|rest| format!("{order}/{rest}"));
+    let files =
+        ["receipt", "answers", "calendar.ics", &format!("tickets/{first}")].map(|rest| format!("{order}/{rest}"));
     tour.walk(&guest, &files.each_ref().map(String::as_str)).await;
     let code = held[0]["code"].as_str().unwrap();
     tour.walk(&member, &[&format!("/verify?token={code}"), &format!("{gate}?q=a@example.org"), "/auth/signout"]).await;

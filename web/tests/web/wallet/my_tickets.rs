@@ -230,9 +230,10 @@ async fn a_seller_chooses_one_summary_a_day() {
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     choose("each").await.is(303);
-    let summary = service.get(&format!("{user}/sales-summary?version=1")).await.is(200).body;
+    // The account's first change was the request to confirm its address.
+    let summary = service.get(&format!("{user}/sales-summary?version=2")).await.is(200).body;
     assert_eq!((&summary["lines"][0]["tickets"], &summary["lines"][0]["amount"]), (&json!(1), &json!(20)));
-    service.get(&format!("{user}/sales-summary?version=2")).await.is(404);
+    service.get(&format!("{user}/sales-summary?version=3")).await.is(404);
 }
 
 #[tokio::test(start_paused = true)]

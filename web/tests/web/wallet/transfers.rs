@@ -84,3 +84,12 @@ async fn an_emailed_link_fills_in_the_address_and_a_sender_is_told_when_no_email
         buyer.answer(page, &format!("{}/cancel", shown.split('?').next().unwrap()), &[]).await.is(303);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_order_marks_the_ticket_that_went_to_a_friend() {
+    let ((buyer, _, ticket), (friend, _)) = (bought().await, Browser::signed_up().await);
+    let (_, link) = offered(&buyer, &ticket).await;
+    friend.submit(&link, "/transfers/accept", &[]).await.is(303);
+    let order = format!("/orders/{}", buyer.get("/orders").await.after("<li><a href=\"/orders/"));
+    assert_eq!(buyer.get(&order).await.is(200).html.matches("Sent to a friend").count(), 1);
+}

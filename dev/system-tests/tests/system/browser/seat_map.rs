@@ -50,3 +50,25 @@ async fn a_buyer_cannot_tick_more_seats_than_the_limit() {
     assert!(browser.says("8 tickets").await && !browser.says("at most 8 seats").await);
     browser.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_choice_survives_a_reload_and_the_way_back_from_the_checkout() {
+    let shop = Storefront::open(1).await;
+    let browser = shop.visitor(SCREENS[1]).await;
+    browser.go(&shop.theatre("Hamlet", "2031-02-14T19:30").await).await;
+    browser.click("[aria-label=Standing] + [data-step]").await;
+    tick(&browser, &seat('B', 1)).await;
+    browser.wait_for("2 tickets · £70.00").await;
+    browser.reload().await;
+    browser.wait_for("2 tickets · £70.00").await;
+    browser.click("#hold").await;
+    browser.wait_for("Time left to pay").await;
+
+    browser.run("history.back()").await;
+    browser.wait_for_script("return document.querySelector('[data-own]') !== null").await;
+    tick(&browser, &seat('B', 2)).await;
+    browser.wait_for("3 tickets · £128.00").await;
+    browser.click("#hold").await;
+    browser.wait_for("row B, seats 1–2").await;
+    browser.close().await;
+}

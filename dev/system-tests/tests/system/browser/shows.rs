@@ -129,7 +129,8 @@ async fn ten_buyers_hold_standing_tickets_at_the_first_attempt() {
     }
     assert_eq!(shop.ask(ApiRequest::get(format!("/api{concert}")), 200).await["locked"], 40);
     Taps::from_page(&browser, &concert).await.pick("input[name$='-0']", "3").await;
-    browser.wait_for("3 tickets · £60.00").await;
+    // The page begins with the two tickets that the buyer holds.
+    browser.wait_for("5 tickets · £125.00").await;
     browser.close().await;
 }
 
