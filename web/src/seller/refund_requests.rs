@@ -40,7 +40,7 @@ type Request = RequestView<'static>;
 
 trait RequestExt {
     fn number(&self) -> String;
-    /// Returns the seats that can go on sale again, each as `SHOW:TICKET`.
+    /// Returns the unused seats that can go on sale again, each as `SHOW:TICKET`.
     fn seats(&self) -> Vec<String>;
     /// Returns the value of the field `shown`.
     fn stake(&self) -> String;
@@ -57,7 +57,7 @@ impl RequestExt for Request {
     }
 
     fn seats(&self) -> Vec<String> {
-        let seats = self.tickets.iter().filter(|line| line.relistable);
+        let seats = self.tickets.iter().filter(|line| line.relistable && line.admitted_at.is_none());
         seats.filter_map(|line| Some(format!("{}:{}", line.seat.show_id?, line.id))).collect()
     }
 }

@@ -48,6 +48,8 @@ trait SaleExt {
     fn is_free(&self) -> bool;
     /// Returns whether the authorisation was cancelled before the capture.
     fn has_lapsed(&self) -> bool;
+    /// Returns whether it has ended because its money never arrived.
+    fn is_unpaid(&self) -> bool;
     /// Returns its cells in the file.
     fn record(&self) -> Vec<String>;
 }
@@ -103,6 +105,10 @@ impl SaleExt for Sale {
 
     fn is_free(&self) -> bool {
         self.order_status == OrderStatus::Refunded || self.returned
+    }
+
+    fn is_unpaid(&self) -> bool {
+        self.refunds.iter().any(|refund| refund.cause == CauseView::NotCaptured)
     }
 
     fn has_lapsed(&self) -> bool {

@@ -321,6 +321,8 @@ async fn a_page_from_before_a_repayment_neither_confirms_nor_records_its_money()
     let rejected = club.owner.answer(confirming, &action("confirm"), &[("arrived", "40")]).await.is(400);
     let again = [("arrived", "40"), ("paidAgain", "yes")];
     club.owner.answer(rejected.has("€40.00 went back to the buyer"), &action("confirm"), &again).await.is(303);
+    club.press(&order, "unpaid", &[]).await.is(303);
+    club.owner.get("/sell/sales").await.has(">Not paid<").has_not(">Refunded<");
 }
 
 #[tokio::test(start_paused = true)]
