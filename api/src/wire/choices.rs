@@ -30,6 +30,7 @@ choices! {
     KeyScope = ["read", "sell", "buy"];
     PayoutByProvider = ["provider"];
     SeatNumbering = ["consecutive", "odd-even", "centre", "listed"];
+    ServedVersion = ["0.4"];
     StageSide = ["top", "bottom", "left", "right", "middle"];
 
     NoShow = ["none"];

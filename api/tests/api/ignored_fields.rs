@@ -51,7 +51,7 @@ fn other_values(document: &Value, name: &str, schema: &Value, shown: &Value) -> 
     let listed = parts(document, schema).into_iter().filter_map(|part| part["enum"].as_array()).flatten();
     let listed: Vec<Value> = listed.map(|it| if shown.is_array() { json!([it]) } else { it.clone() }).collect();
     let values = match (name, shown) {
-        ("apiVersion", _) => vec![json!("0.4")],
+        ("apiVersion", _) => vec![Value::Null],
         ("bankTransfer", _) => vec![json!({"daysToPay": 3, "percentMax": 30})],
         ("colour", _) => vec![json!("#1c3c8a")],
         ("currency", _) => vec![json!("EUR")],

@@ -21,7 +21,7 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::{Caller, api_key};
 use crate::extract::{PathText, api_version, precondition};
-use crate::model::users::{KeyView, VersionName};
+use crate::model::users::KeyView;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
@@ -135,9 +135,9 @@ pub async fn create(
 #[schema(as = ApiKeyChange, example = json!({"apiVersion": null}))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct KeyChange<'a> {
-    /// `null` unpins the key. `0.3` is rejected.
+    /// `null` unpins the key.
     #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<VersionName>)]
+    #[schema(value_type = Option<choices::ServedVersion>)]
     api_version: Raw<'a>,
 }
 
