@@ -66,13 +66,22 @@ struct Search {
     cursor: String,
 }
 
+/// Returns one of the sorted `readings` for each reference in a text. By chance, check digits can also fit the beginning
+/// of a reference, or the reference with the text after it.
+fn longest(readings: &[String]) -> Vec<String> {
+    let is_begun = |at: &usize| readings.get(at + 1).is_some_and(|next| next.starts_with(&readings[*at]));
+    (0..readings.len()).filter(|at| !is_begun(at)).map(|at| readings[at].clone()).collect()
+}
+
 /// Returns the orders that have these references.
 async fn with_references(visit: &Visit, references: &[String]) -> Result<Vec<Order>, PageError> {
-    let mut orders = Vec::new();
+    let mut orders: Vec<Order> = Vec::new();
     for some in references.chunks(REFERENCES_PER_CALL) {
         let found = visit.api.get(format!("{LIST}{}", query(&[("q", &some.join(" "))])));
         orders.extend(found.json::<Vec<Order>>().await?);
     }
+    orders.sort_by_key(|order| order.id);
+    orders.dedup_by_key(|order| order.id);
     Ok(orders)
 }
 
@@ -81,12 +90,13 @@ pub async fn find(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let Query(Search { q, all, cursor }) = Query::try_from_uri(&uri).unwrap_or_default();
     let search = q.trim();
-    let references = Vec::from_iter(BTreeSet::from_iter(orders_in(search)).into_iter().map(reference));
+    let readings = Vec::from_iter(BTreeSet::from_iter(orders_in(search).into_iter().map(reference)));
+    let references = longest(&readings);
     let (mut orders, mut next, mut alert) = (Vec::new(), None, String::new());
     if references.len() > REFERENCES_MAX {
         alert = format!("This has {} references. Search for at most {REFERENCES_MAX} at a time.", references.len());
     } else if !references.is_empty() {
-        orders = with_references(&visit, &references).await?;
+        orders = with_references(&visit, &readings).await?;
     } else if search.chars().count() > SEARCH_CHARS_MAX {
         alert = format!(
             "This has no correct reference. Search for a name or an order number, in at most {SEARCH_CHARS_MAX} characters."
@@ -98,7 +108,7 @@ pub async fn find(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         next = response.next_cursor().map(|cursor| query(&[("q", search), ("all", &all), ("cursor", &cursor)]));
         orders = response.json()?;
     }
-    let is_found = |wanted: &String| orders.iter().any(|order| reference(order.id) == *wanted);
+    let is_found = |wanted: &String| orders.iter().any(|order| wanted.starts_with(&reference(order.id)));
     let unknown = references.into_iter().filter(|it| alert.is_empty() && !is_found(it)).collect();
     let status = if alert.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let transfers = TransfersPage {
@@ -264,4 +274,15 @@ pub async fn order_at_counter(visit: &Visit, show: &str, form: &Form, mut body: 
         }
         _ => error,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reference_whose_beginning_has_the_same_check_digits_counts_once() {
+        let readings = ["RF2300F3K9", "RF6200002H", "RF6200002HU3"].map(String::from);
+        assert_eq!(longest(&readings), ["RF2300F3K9", "RF6200002HU3"]);
+    }
 }

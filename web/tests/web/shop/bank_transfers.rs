@@ -236,8 +236,8 @@ async fn staff_find_a_statement_line_and_confirm_only_its_total() {
     let search = |line: String| format!("/sell/bank-transfers?q={line}");
     club.owner.get(&search("Miete+".repeat(80))).await.is(400).has("at most 300 characters");
     let others =
-        |count| (0..count).map(|at| bank_reference::reference(OrderId(Id::mint(0, 1, at)))).collect::<Vec<_>>();
-    find(&format!("{}+{reference}", others(30).join("+"))).await.has(&order).has(&others(30)[29]);
+        |count| (0..count).map(|at| bank_reference::reference(OrderId(Id::mint(0, 9_000 + at, 0)))).collect::<Vec<_>>();
+    find(&format!("{}+{reference}", others(30).join("+"))).await.has(&order).has("None of your orders has");
     club.owner.get(&search(others(101).join("+"))).await.is(400).has("at most 100 at a time");
     let number = holdfast_events::order_number::order_number(view["id"].as_str().unwrap());
     find(&format!("Bestellung+{number},+40+Euro")).await.has(&order);
