@@ -207,6 +207,11 @@ impl OrderPage {
         self.order.bank_has_s(self.payment.as_ref())
     }
 
+    /// Returns whether a ticket is not sent, and its seller is banned or erased.
+    fn is_stranded(&self) -> bool {
+        self.order.tickets.iter().any(|line| line.seller_gone)
+    }
+
     fn has_only_add_ons(&self) -> bool {
         self.bought.iter().all(|ticket| ticket.seat.admits.is_add_on())
     }

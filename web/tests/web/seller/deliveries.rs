@@ -112,7 +112,7 @@ async fn the_buyer_and_the_operator_learn_that_a_banned_seller_sends_nothing() {
     operator.get("/operator").await.has("Nothing waits for a decision");
 
     operator.submit(&account, &format!("{account}/ban"), &[]).await.is(303);
-    buyer.get(&page).await.has("do not count on this ticket").has_not("The seller sends it");
+    buyer.get(&page).await.has("do not count on this ticket").has_not("The seller sends it").has_not("is yours");
     operator.get("/operator").await.has("/operator/payouts#stranded");
     operator.get("/operator/payouts").await.has("id=\"stranded\"").has(&order).has_not(&other);
 
