@@ -76,6 +76,14 @@ struct RequestsPage {
     form_state: FormState,
 }
 
+impl RequestsPage {
+    /// Returns whether a request's seats are ticked: unless its grant was sent without the tick.
+    fn relists(&self, request: &Request) -> bool {
+        let was_sent = self.form_state.value("key").ends_with(&format!("-grant-{}", request.order_id));
+        !was_sent || self.form_state.is("relist", "yes")
+    }
+}
+
 async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
     visit.signed_in()?;
     let response = visit.api.get(format!("/api{PAGE}{}", query(&[("limit", ROWS), ("cursor", cursor)]))).send().await?;

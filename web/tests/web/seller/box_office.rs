@@ -133,7 +133,7 @@ async fn a_request_that_has_changed_is_shown_again_before_it_is_decided() {
     let [grant, refuse] = ["grant", "refuse"].map(|action| format!("/refund-requests/{order}/{action}"));
     theatre.organiser.answer(refusing, &refuse, &[("reason", "Too late")]).await.is(409).has(">Too late</textarea>");
     let again = theatre.organiser.answer(granting, &grant, &[]).await.is(409).has("now concerns 1 ticket and $30.00");
-    let granted = theatre.organiser.answer(again.has("Refund $30.00"), &grant, &[]).await;
+    let granted = theatre.organiser.answer(again.has("Refund $30.00").has_not("checked>"), &grant, &[]).await;
     theatre.follow(granted).await.has("The refund is on its way");
 }
 
