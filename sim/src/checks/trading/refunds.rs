@@ -186,8 +186,16 @@ pub fn resales(evidence: &Evidence) -> Vec<String> {
         let Some(sale) = sale.filter(|_| resale.stage == ResaleStage::Sold) else { continue };
         let own = refunds.remove(&(order.as_str(), ticket.as_str())).unwrap_or_default();
         let paid_minor: u64 = own.iter().map(|(_, amount_minor)| amount_minor).sum();
+        // A restored ledger can find the refund at the provider before it completes the resale again.
+        let is_recovered = model.refunds.iter().any(|(id, (_, it))| {
+            it.cause == Cause::Resale
+                && it.order == *order
+                && it.amount_of(ticket) == Some(*price_minor)
+                && evidence.is_lost(id)
+        });
+        let is_paid_already = own.is_empty() && is_recovered;
         // Other refunds may have left less than the listing's price.
-        let is_short = paid_minor < *price_minor && model.refunded_minor(sale) < sale.price_minor;
+        let is_short = paid_minor < *price_minor && model.refunded_minor(sale) < sale.price_minor && !is_paid_already;
         if own.len() > 1 || paid_minor > *price_minor || is_short {
             let times = own.len();
             wrong.push(format!(

@@ -8,6 +8,7 @@ use crate::checks::CHECKS;
 use crate::checks::evidence::{
     Cause, Evidence, Probe, Refund, Resale, ResaleStage, Row, ShowTicket, Stage, Subject, TicketEnd,
 };
+use crate::checks::lineages::EndedLineage;
 use crate::checks::tests::example::{answer, call, free, line, order};
 use crate::clients::history::CallResult;
 use crate::clients::request::Request;
@@ -248,6 +249,17 @@ fn a_reseller_who_is_refunded_early_twice_or_never_is_seen() {
     early_at_bank.charge("o2").captured_ns = Some(1_000);
     assert_eq!(early_at_bank.failing(), ["resales"]);
     assert_eq!(Run::new().resale(PRICE + 1, ResaleStage::Listed).failing(), ["resales"]);
+}
+
+#[test]
+fn a_refund_that_is_recovered_before_its_resale_is_complete_pays_the_reseller() {
+    let is_seen_after_a_restore = |run: Run| {
+        let mut run = run.capture("o2").resale(200, ResaleStage::Sold);
+        run.evidence.ended_lineages = vec![EndedLineage { lineage: 0, index: 0, event_seq: 0, until_ns: 1 }];
+        run.failing().contains(&"resales")
+    };
+    assert!(!is_seen_after_a_restore(Run::new().listing_bought(200).refund(Cause::Resale, "s1", 200)));
+    assert!(is_seen_after_a_restore(Run::new().listing_bought(200)));
 }
 
 fn cancelled() -> Run {
