@@ -89,6 +89,9 @@ impl Store {
         if bucket::is_bucket(place) {
             return Ok(Store::in_bucket(bucket::from_env(place)?, place, timeout));
         }
+        if place.split_once('/').is_some_and(|(first, _)| first.ends_with(':')) {
+            return Err(Failure::usage(format!("{place}: a store is a directory, or s3://bucket/prefix")));
+        }
         let path = place.to_string();
         let opening = tokio::task::spawn_blocking(move || directory::open(&path, create));
         let opened = tokio::time::timeout(timeout, opening).await.map_err(|_| timed_out(place, timeout))?;

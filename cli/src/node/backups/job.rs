@@ -253,7 +253,7 @@ impl Job {
         self.health.backup_succeeded();
         self.establish().await;
         metrics::gauge!("holdfast_backup_seconds").set(began.elapsed().as_secs_f64());
-        tracing::info!(backup = %name, seconds = began.elapsed().as_secs(), "the state is backed up");
+        tracing::info!(backup = %name, store = self.schedule.to, seconds = began.elapsed().as_secs(), "the state is backed up");
         self.prune().await;
         Ok(())
     }

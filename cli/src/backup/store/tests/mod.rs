@@ -52,6 +52,14 @@ fn an_endpoint_gets_no_credentials_but_its_own_keys() {
     assert!(bucket::open(server.with_access_key_id("key"), "s3://bucket").is_err(), "one key is not enough");
 }
 
+#[tokio::test]
+async fn a_mistyped_url_is_no_directory() {
+    for place in ["s4://bucket/shop", "s3:/bucket", "S3://bucket"] {
+        let rejected = Store::open(place, false).await.err().expect(place);
+        assert!(rejected.message.ends_with("or s3://bucket/prefix"), "{rejected}");
+    }
+}
+
 /// Checks that a file of several parts is read as it was written, and that a missing end is noticed.
 async fn keeps_a_long_file(store: &Store) {
     let content: Vec<u8> = (0..2 * PART_BYTES + 12_345).map(|at| (at / 7 % 251) as u8).collect();
