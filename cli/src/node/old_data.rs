@@ -17,6 +17,7 @@ use crate::failure::Failure;
 
 /// How long the responses with 503 may delay the start once the node can serve.
 const STOP_WAIT: Duration = Duration::from_secs(1);
+const WITHOUT_BACKUP: &str = "The node keeps trying, and `holdfast cluster raise` needs no backup";
 
 /// Resolves once the node's ledger can be served. `backups` starts the tasks of the node's store, if it has one.
 pub async fn raise<'a>(
@@ -38,7 +39,7 @@ pub async fn raise<'a>(
         let backups = backups();
         async move {
             let Some(backups) = backups else { return Ok(()) };
-            backups.back_up_now().await.map_err(|failure| failure.to_string())
+            backups.back_up_now().await.map_err(|failure| format!("{failure}. {WITHOUT_BACKUP}"))
         }
     };
     let waits = |reason: &str| {
@@ -50,7 +51,10 @@ pub async fn raise<'a>(
         service_manager::ready(&message);
         // The details can name a store, or a show that is not published.
         let cause = message.split(": ").next().and_then(|it| it.split(". ").next()).unwrap_or_default();
-        text.send_replace(format!("{}. Its log has more.\n", cause.trim_end_matches('.')));
+        text.send_replace(format!(
+            "The shop is being upgraded, so please come back later.\n{}. Its log has more.\n",
+            cause.trim_end_matches('.')
+        ));
         node.report_problem(ProblemKind::NotServing, Some(message));
     };
     node.become_servable(back_up, waits).await;

@@ -2,11 +2,11 @@
 
 use clap::Args;
 use comfy_table::{Table, presets};
-use holdfast_ledger::version::Version;
+use holdfast_ledger::version::{SERVED_MIN, Version};
 use holdfast_raft::raise::RaisePlan;
 use serde_json::json;
 
-use super::refused;
+use super::{refused, status};
 use crate::failure::Failure;
 use crate::node::operator::{Raise, Raised};
 use crate::operator_client::{OperatorArgs, Operators};
@@ -20,7 +20,7 @@ pub struct VersionArgs {
 
 #[derive(Debug, Args)]
 pub struct RaiseArgs {
-    /// The new version [default: the highest that the leader's build supports]
+    /// The new version [default: the highest that the leader's build supports; from older data, 11]
     #[arg(long, value_name = "VERSION")]
     to: Option<Version>,
     /// Only check whether it can be done
@@ -56,6 +56,10 @@ pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
         say!("{}", builds(&plan));
         say!("plan:    from version {} to {}; there is no way back", plan.version, plan.to);
     }
+    if plan.version < SERVED_MIN {
+        // These say why the nodes have not raised it: prices that change their meaning, or a backup that fails.
+        status::problems(&args.reach).await.iter().for_each(|problem| say_aside!("PROBLEM: {}", problem.message));
+    }
     if let Some(refusal) = &plan.refusal {
         return Err(refused(refusal));
     }
@@ -84,10 +88,13 @@ pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
 async fn plan(operators: &Operators, to: Option<Version>) -> Result<RaisePlan, Failure> {
     let plan: RaisePlan = operators.query("/cluster/raise", &Raise { to, dry_run: true }).await?;
     let newest = plan.members.iter().filter_map(|member| Some(member.build.as_ref()?.versions.max)).max();
-    match to.is_none() && plan.to <= plan.version && newest > Some(plan.version) {
-        true => operators.query("/cluster/raise", &Raise { to: newest, dry_run: true }).await,
-        false => Ok(plan),
-    }
+    let other = match to {
+        // The last release remains a way back.
+        None if plan.version < SERVED_MIN => Some(SERVED_MIN),
+        None if plan.to <= plan.version && newest > Some(plan.version) => newest,
+        _ => return Ok(plan),
+    };
+    operators.query("/cluster/raise", &Raise { to: other, dry_run: true }).await
 }
 
 fn builds(plan: &RaisePlan) -> Table {

@@ -268,7 +268,7 @@ async fn a_version_7_directory_with_a_limited_price_waits_for_its_operator() {
     let message = problems[0]["message"].as_str().unwrap_or_default();
     assert!(message.contains(r#""Early" in "Floor" of "Night Shift""#) && !message.contains("Door"), "{problems}");
 
-    done(&cluster, 0, &["raise", "--to", "11"]);
+    assert_eq!(done(&cluster, 0, &["raise"])["plan"]["version"], 11);
     cluster.wait_for_leader().await.expect("it serves");
     checked_orders(&cluster, 7).await;
     sell(&cluster, "newcomer").await;
