@@ -32,6 +32,7 @@ pub struct StatusView {
     #[serde(default)]
     pub peer_addr: Option<String>,
     /// Whether it has bootstrapped a cluster at an address where another cluster has a member.
+    #[serde(default)]
     pub second_cluster: bool,
     /// Why it applies no more entries; `None` if it does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
