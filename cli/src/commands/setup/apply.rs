@@ -9,7 +9,6 @@ use std::path::Path;
 use std::time::Duration;
 
 use holdfast_ledger::command::Service;
-use holdfast_ledger::version::Version;
 use holdfast_services::key::{ServiceKey, service_name};
 
 use super::host::{self, refused};
@@ -30,8 +29,6 @@ const START_WAIT_S: u64 = 120;
 /// The time for an election, in seconds.
 const SEED_WAIT_S: u64 = 15;
 const TIMEOUT: Duration = Duration::from_secs(5);
-/// Below this cluster version, instances of the payments service with different keys may pay a refund twice.
-const SEVERAL_KEYS_VERSION: Version = 10;
 pub const OWN_NGINX: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 443);
 pub const LAST_STEP: &str = "Starting payments and notifications";
 const SERVICES: [(Service, Part, &str, u16); 2] = [
@@ -67,22 +64,12 @@ fn see_journal(part: Part, failure: &Failure) -> Failure {
     Failure::new(failure.exit, format!("{failure}. See `journalctl -u {}`, and run this again", part.unit()))
 }
 
-/// Fails if applying these settings now would stop sales, or could pay a refund twice.
+/// Fails if applying these settings now would stop sales.
 pub async fn check_safe(run: &Run, shop: &Shop, machines: &Machines) -> Result<(), Failure> {
     if is_stale(run, &render::files(shop, machines, run.state.is_open)?, Part::Node) {
         members::check_may_restart(machines).await?;
     }
-    check_keys(run, machines).await?;
-    let has_new_key = key_id(Service::Payments, paths::PAYMENTS_KEY)?.as_ref() != run.state.registered.get("payments");
-    if has_new_key
-        && !machines.is_lone()
-        && members::plan(machines.nearest_first()).await?.version < SEVERAL_KEYS_VERSION
-    {
-        return Err(refused(
-            "a new key for payments needs a newer cluster version: run `holdfast cluster raise` first",
-        ));
-    }
-    Ok(())
+    check_keys(run, machines).await
 }
 
 /// Fails if a service on this machine has a key that was retired. A node that does not respond cannot tell.

@@ -188,7 +188,6 @@ fn node(shop: &Shop, machines: &Machines) -> Result<String, Failure> {
     Ok(text)
 }
 
-/// The certificate is named by a variable, because release 0.6.0 would reject the setting in the node's file.
 fn node_variables(shop: &Shop) -> Variables {
     let mut all = shop.bucket_variables();
     all.insert("HOLDFAST_PROXY_CERT".into(), paths::WATCHED_CERT.into());
