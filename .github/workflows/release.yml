@@ -14,8 +14,8 @@ defaults:
 
 env:
   RUSTUP_TOOLCHAIN: 1.100.1
-  # The commit of 0.6.0, which has no published binary. The upgrade test builds it until a release has one.
-  UNPUBLISHED_RELEASE: 92754ff7dbf62b15d2bab439745d89d5a48f45fa
+  # The commit of 0.7.0, which has no published binary. The upgrade test builds it until a release has one.
+  UNPUBLISHED_RELEASE: d8379a1435bd455f8a222cf06ed62e5bbcbb46a8
 
 jobs:
   prepare:
