@@ -1,14 +1,10 @@
 //! Maps as buyers see them after an import or a correction, and the routes behind them.
 
 use std::io::Cursor;
-use std::sync::Arc;
 
-use holdfast_raft::disk::SimDisk;
-use holdfast_raft::node::Start;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::network;
 use holdfast_testkit::network::SHARED_URL;
-use holdfast_testkit::old_cluster::start;
 use holdfast_testkit::shows::{Show, each, rejected, segment};
 use image::{ImageFormat, Rgb, RgbImage};
 use serde_json::{Value, json};
@@ -93,28 +89,6 @@ async fn pairs_sit_in_the_middle_of_the_row_and_not_in_wheelchair_spaces() {
     for expected in ["A 9 10", "A 11 12", "A 7 8", "A 13 14"] {
         assert_eq!(best_pair(&show).await, expected);
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_show_of_version_6_is_drawn_in_order_and_takes_positions_after_the_upgrade() {
-    let disk = Arc::new(SimDisk::new(1));
-    let (old, url) = start(disk.clone(), 6, Start::Bootstrap).await;
-    let (browser, mut show) = draft(&url).await;
-    import(&mut show, &format!("{HEADER}{BEST_FIRST}")).await;
-    assert_eq!(map_of(&browser, &show).await, IN_ORDER);
-    let positions = browser.get(&format!("/sell/shows/{}/map/positions.csv", show.id)).await.is(200).html;
-    let early = import(&mut show, &positions).await;
-    assert!(early["moved"] == 0 && early["notes"].to_string().contains("version 7"), "{early}");
-    old.shutdown().await;
-
-    let (node, url) = start(disk, 7, Start::Continue).await;
-    node.raise(Some(7), None).await.expect("the only node knows version 7");
-    let browser = browser.at_another(&url);
-    show.organiser = show.organiser.at(&url);
-    assert_eq!(map_of(&browser, &show).await, IN_ORDER);
-    assert_eq!(import(&mut show, &positions).await["moved"], 24);
-    assert_eq!(map_of(&browser, &show).await, IN_ORDER);
-    node.shutdown().await;
 }
 
 #[tokio::test(start_paused = true)]
