@@ -126,6 +126,6 @@ async fn the_buyer_and_the_operator_learn_that_a_banned_seller_sends_nothing() {
 #[tokio::test(start_paused = true)]
 async fn a_ticket_that_its_seller_sends_says_why_it_cannot_be_passed_on() {
     let (ticket, buyer, _) = sold(&mut Client::new().await, listing("9", "seller")).await;
-    let page = buyer.get(&format!("/my/tickets/{}", ticket["id"].as_str().unwrap())).await;
-    page.is(200).has("so it cannot be passed on here");
+    let page = buyer.get(&format!("/my/tickets/{}", ticket["showId"].as_str().unwrap())).await;
+    page.is(200).has("passed on or scanned here");
 }
