@@ -93,7 +93,7 @@ function valuesOf(field) {
 }
 
 /**
- * Puts the content of `fresh` in place of that of `old`.
+ * Puts the content of `fresh` in place of that of `old`. An element with `data-stays` stays, as long as its parent does.
  * @param {Element} old
  * @param {Element} fresh It loses what is new in it.
  * @param {string} [sent] The address of the form that `fresh` answers. That form takes all that is new, also in its fields.
@@ -105,7 +105,7 @@ export function exchange(old, fresh, sent) {
   const removeUntil = (end) => {
     while (at && at !== end) {
       const next = at.nextSibling;
-      at.remove();
+      if (!(at instanceof Element && at.matches("[data-stays]"))) at.remove();
       at = next;
     }
   };

@@ -43,6 +43,8 @@ let isResting = false;
 /** What the page reports as done, and until when. */
 let done = { what: "", until: 0 };
 keepDone(location.href);
+/** The address of the form that was sent last, and whether the response to it still had that form. */
+let lastSent = { action: "", isOffered: false };
 
 /** Returns the part of the page that has a stream. */
 const livePart = () => /** @type {HTMLElement | null} */ (document.querySelector(STREAM));
@@ -122,6 +124,21 @@ function news() {
 }
 
 /**
+ * Lets the errors of the last form go, if another was sent, or if that form has come or gone. Until then they stay, although the page's
+ * address does not have them.
+ * @param {Document} page
+ * @param {string} [sent]
+ */
+function endErrors(page, sent) {
+  const action = sent ?? lastSent.action;
+  const isOffered = [...page.forms].some((form) => form.getAttribute("action") === action);
+  if (sent || isOffered !== lastSent.isOffered) {
+    for (const error of document.querySelectorAll("[data-stays]")) error.removeAttribute("data-stays");
+  }
+  lastSent = { action, isOffered };
+}
+
+/**
  * Shows a newer rendering of this page.
  * @param {Document} page
  * @param {string} [sent] The address of the visitor's form that it answers.
@@ -132,12 +149,14 @@ export function show(page, sent) {
   const version = livePart()?.dataset.version;
   const availability = livePart()?.dataset.availability;
   const parts = !sent && isAnswer() ? PARTS.filter((part) => part !== "#main") : PARTS;
+  endErrors(page, sent);
   keepFocus(() => {
     for (const part of parts) {
       const [old, fresh] = [document, page].map((from) => from.querySelector(part));
       if (old && fresh) exchange(old, fresh, sent);
     }
   });
+  if (sent) for (const error of document.querySelectorAll("#main [role=alert]")) error.setAttribute("data-stays", "");
   if (parts === PARTS) {
     document.title = page.title;
     // From here on, the page has the content of its address.

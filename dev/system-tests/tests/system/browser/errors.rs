@@ -1,7 +1,9 @@
 //! On a phone, an error is brought into view, and Back loses no input.
 
+use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
+use super::taps::choose;
 use super::{Storefront, buy, pay};
 use crate::support::browser::{Device, PHONE};
 
@@ -25,6 +27,28 @@ async fn an_error_below_the_screen_is_brought_into_view() {
     // The notice about the network moves the page.
     browser.css("#pause > *").await;
     assert!(browser.is_uncovered("[data-unsent]").await);
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_error_stays_when_its_page_is_renewed() {
+    let shop = Storefront::open(1).await;
+    let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
+    let (browser, _) = shop.buyer(PHONE).await;
+    browser.go(&play).await;
+    choose(&browser, 1).await;
+    browser.wait_for("Time left to pay").await;
+    let moved = json!({ "startsAt": "2031-02-21T19:30:00Z" });
+    shop.ask(ApiRequest::post(format!("/api{play}/move"), moved).by(&shop.seller), 202).await;
+    pay(&browser, "tok_visa").await;
+    browser.wait_for("A ticket has changed").await;
+    browser.run("document.addEventListener('shown', () => { window.isRenewed = true })").await;
+    browser.run("document.dispatchEvent(new Event('visibilitychange'))").await;
+    browser.wait_for_script("return window.isRenewed === true").await;
+    assert!(browser.says("A ticket has changed").await && browser.says("Nothing was charged").await);
+    pay(&browser, "tok_visa").await;
+    browser.css("#paid").await;
+    assert!(!browser.says("A ticket has changed").await);
     browser.close().await;
 }
 
