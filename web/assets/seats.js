@@ -1,7 +1,7 @@
 // The seats of a map: they are live, and the focus moves among them by arrow keys.
 //
 //   #seat-lost               reports a ticked seat that was taken, or one too many
-//   [data-most=N]            a map on which at most so many seats can be ticked, with those of other pages
+//   [data-most=N]            a map on which at most so many seats can be ticked, with those of other pages and the standing tickets
 //   input[name=seat]         a seat, inside [data-section], [data-row], [data-minor] and [data-category]
 //     [data-label]           one that was ticked on another page; [data-off]: one that is not on sale to this visitor
 //   [data-free=URL]          seats whose state is polled; data-plan identifies them, and data-own has those that the visitor holds
@@ -76,7 +76,9 @@ function reportSeats(textContent) {
 function limitSeats(event) {
   const seat = /** @type {HTMLInputElement} */ (event.target);
   if (seat.name !== "seat" || event.defaultPrevented) return;
-  const count = Number(document.querySelector("[data-most]")?.getAttribute("data-most") ?? Infinity);
+  const most = Number(document.querySelector("[data-most]")?.getAttribute("data-most") ?? Infinity);
+  const standing = /** @type {NodeListOf<HTMLInputElement>} */ (document.querySelectorAll("#order [data-offer]:not(.seated, [data-add-on]) [type=number]"));
+  const count = Math.max(0, [...standing].reduce((left, input) => left - (input.valueAsNumber || 0), most));
   const isTooMany = seat.checked && seatInputs(":checked").length > count;
   if (isTooMany) event.preventDefault();
   reportSeats(isTooMany ? t("event-choose-at-most-count-seats", { count }) : "");

@@ -48,6 +48,11 @@ async fn a_buyer_cannot_tick_more_seats_than_the_limit() {
     tick(&browser, &seat('B', 1)).await;
     tick(&browser, &seat('B', 9)).await;
     assert!(browser.says("8 tickets").await && !browser.says("at most 8 seats").await);
+    tick(&browser, &seat('B', 9)).await;
+    browser.click("[aria-label=Standing] + [data-step]").await;
+    tick(&browser, &seat('B', 9)).await;
+    browser.wait_for("at most 7 seats").await;
+    assert!(browser.says("8 tickets").await);
     browser.close().await;
 }
 
