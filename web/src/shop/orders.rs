@@ -7,7 +7,7 @@ use holdfast_api::app::card_form::CardForm;
 use holdfast_api::model::bank_transfers::{BankObstacleName, BankOfferView};
 use holdfast_api::model::questions::KindName;
 use holdfast_api::model::whole_order::{OrderEmail, WholeOrder};
-use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
+use holdfast_events::wire::types::{CancelReason, OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_language::t;
 use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::event::EventType;
@@ -240,6 +240,18 @@ impl OrderPage {
         let is_many = self.order.tickets.len() > 1 || self.order.tickets[0].seat.show_id.is_some();
         let is_one = is_many && events.all(|other| other.as_ref() == Some(&first));
         is_one.then(|| format!("{first}?tickets={}", self.order.tickets.len()))
+    }
+
+    /// Returns the buyer's unpaid order for the same show, if they have cancelled this one. A code or a new choice does so.
+    fn successor(&self) -> Option<&Order> {
+        let show_of = |order: &Order| order.tickets.first()?.seat.show_id;
+        let show = show_of(&self.order).filter(|_| self.order.reason == Some(CancelReason::Buyer))?;
+        self.chrome
+            .visit
+            .reminders
+            .unpaid
+            .iter()
+            .find(|other| other.id != self.order.id && show_of(other) == Some(show))
     }
 
     /// Returns the link by which the buyer asks for help with this order.

@@ -41,6 +41,8 @@ async fn ticked_seats_and_an_add_on_are_one_order_that_the_buyer_can_change() {
     buyer.get(&order).await.is(200).has("Pay $95.00");
     let lowered = buyer.submit(&order, &format!("{order}/code"), &[("code", "HALF")]).await.is(303).location;
     buyer.get(&lowered).await.is(200).has("seats 1–3").has("Pay $50.00");
+    let replaced = buyer.get(&order).await.is(200).has_not("no longer held");
+    replaced.has(&format!("<a class=\"button\" href=\"{lowered}\">"));
 }
 
 #[tokio::test(start_paused = true)]
