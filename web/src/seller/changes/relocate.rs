@@ -21,6 +21,8 @@ use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
 const FIELDS: [&str; 7] = ["startsAt", "venue", "city", "address", "timeZone", "refundsUntil", "message"];
+const NOT_AS_PREVIEWED: &str =
+    "Nothing was moved yet: a field has changed since the preview. Check the start and the venue.";
 
 #[derive(Template)]
 #[template(path = "change_move.html")]
@@ -135,7 +137,10 @@ pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     let form = &edits.form;
     match move_or_review(&visit, &show, &edits).await {
         Ok(None) => Ok(to_progress(&id)),
-        Ok(review) => page(StatusCode::OK, &MovePage { review, ..MovePage::new(&visit, show, form.form_state()) }),
+        Ok(review) => {
+            let alert = if form.get("confirm").is_empty() { "" } else { NOT_AS_PREVIEWED }.into();
+            page(StatusCode::OK, &MovePage { review, alert, ..MovePage::new(&visit, show, form.form_state()) })
+        }
         Err(error) if error.is_correctable() => page(error.status, &MovePage::new(&visit, show, form.refused(&error))),
         Err(error) => Err(error),
     }

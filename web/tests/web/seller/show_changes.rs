@@ -53,7 +53,8 @@ async fn a_move_is_made_as_previewed_and_replaces_the_calendar_entry() {
     let path = format!("{}/move", sold.manage);
     let unchanged = [("startsAt", "2091-04-10T19:30"), ("venue", "Old Vic, London")];
     sold.organiser.submit(&path, &path, &unchanged).await.is(400).has("A move needs another start, venue or city");
-    sold.move_to("2091-04-17T19:30", "2091-04-18T19:30").await.is(200).has("Move it to Wed 18 Apr 2091");
+    let again = sold.move_to("2091-04-17T19:30", "2091-04-18T19:30").await.is(200);
+    again.has("Move it to Wed 18 Apr 2091").has("Nothing was moved yet");
     assert_eq!(sold.calendar_entry("DTSTART:20910410T183000Z").await, first, "an edited form is previewed again");
 
     let progress = sold.move_to("2091-04-17T19:30", "2091-04-17T19:30").await.is(303).location;
