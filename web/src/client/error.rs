@@ -143,6 +143,11 @@ impl PageError {
         PageError::new(StatusCode::BAD_REQUEST, code, message)
     }
 
+    /// Returns a 409: what the page has shown has changed.
+    pub fn conflict(code: &str, message: &str) -> PageError {
+        PageError::new(StatusCode::CONFLICT, code, message)
+    }
+
     /// Returns the first error's code.
     pub fn code(&self) -> &str {
         self.field_errors.first().map_or("", |error| &error.code)

@@ -9,14 +9,14 @@ use holdfast_api::model::refunds::{RefundView, RequestView, SaleRefundView};
 use holdfast_events::wire::refunds::{RefundChannel, RefundHold};
 use http::{HeaderName, HeaderValue, Uri};
 use serde::Deserialize;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::client::api::{cursor_of, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::AmountExt;
-use crate::ui::refusal_message::refusal_message;
+use crate::ui::refusal_message::{if_request_ended, refusal_message};
 use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::{SeatExt, order_number};
 use crate::ui::visit::{Visit, go};
@@ -26,6 +26,8 @@ use crate::ui::{back_office, shown};
 const PAGE: &str = "/refund-requests";
 /// Requests on one page.
 const ROWS: &str = "20";
+/// The pages of 100 requests in which a decided one is looked up, until the cluster compares it.
+const SEARCHED_PAGES_MAX: usize = 20;
 
 pub fn routes() -> PageRoutes {
     PageRoutes::default().page(PAGE, Load::Exempt, list).form(PAGE, "/{id}/grant", Load::Exempt, grant).form(
@@ -153,13 +155,30 @@ async fn list(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     ok(&RequestsPage { notice: [result, seats].concat(), ..read(&visit, &cursor_of(&uri)).await? })
 }
 
+/// Returns the body of a decision, with the tickets and the amount that its form has shown.
+async fn as_shown(visit: &Visit, order: &str, form: &Form, body: Value) -> Result<Value, PageError> {
+    let now = async {
+        let (requests, is_whole) = visit.api.rows::<Request>("/api/refund-requests", &[], SEARCHED_PAGES_MAX).await?;
+        match requests.iter().find(|request| request.order_id.to_string() == order) {
+            None if !is_whole => Err(PageError::conflict("too_many", "Decide this request on its order’s page")),
+            request => Ok(request.map(RequestExt::stake).unwrap_or_default()),
+        }
+    };
+    shown::check_until_raised(visit, form, &body, now).await?;
+    Ok(shown::expecting(visit, form, body))
+}
+
 /// `POST /refund-requests/{id}/grant`
 async fn grant(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let api =
         visit.api.with_header(HeaderName::from_static("prefer"), HeaderValue::from_static("return=representation"));
-    let granted = api.post(format!("/api{PAGE}/{}/grant", encoded(&id)), shown::expecting(&visit, &form, json!({})));
-    match granted.once(form.get("key")).json::<SaleRefundView>().await {
+    let path = format!("/api{PAGE}/{}/grant", encoded(&id));
+    let granted = match as_shown(&visit, &id, &form, json!({})).await {
+        Ok(body) => api.post(path, body).once(form.get("key")).json::<SaleRefundView>().await,
+        Err(error) => Err(error),
+    };
+    match granted {
         Ok(SaleRefundView { refund, .. }) => {
             let seats = relist(&visit, &id, &form).await.unwrap_or_default();
             let done = query(&[("done", result_of(refund.as_ref())), ("seats", seats)]);
@@ -172,9 +191,12 @@ async fn grant(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Respo
 /// `POST /refund-requests/{id}/refuse`
 async fn refuse(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let body = shown::expecting(&visit, &form, json!({ "reason": form.get("reason") }));
-    let refusal = visit.api.post(format!("/api{PAGE}/{}/refuse", encoded(&id)), body);
-    match refusal.once(&form.key_for(&["reason"])).send().await {
+    let (path, key) = (format!("/api{PAGE}/{}/refuse", encoded(&id)), form.key_for(&["reason"]));
+    let refused = match as_shown(&visit, &id, &form, json!({ "reason": form.get("reason") })).await {
+        Ok(body) => visit.api.post(path, body).once(&key).send().await,
+        Err(error) => Err(error),
+    };
+    match refused {
         Ok(_) => Ok(go(&visit.named(&format!("{PAGE}?done=refuse")))),
         Err(error) => rejected(&visit, &id, &form, error).await,
     }
@@ -200,6 +222,7 @@ async fn relist(visit: &Visit, order: &str, form: &Form) -> Option<&'static str>
 
 /// Responds with the requests as they are now. The refusal of the order `refused` keeps its reason.
 async fn rejected(visit: &Visit, refused: &str, form: &Form, error: PageError) -> Result<Response, PageError> {
+    let error = if_request_ended(error);
     if !error.is_correctable() {
         return Err(error);
     }

@@ -12,6 +12,16 @@ pub fn refusal_message(error: &PageError) -> String {
     known.unwrap_or_else(|| holdfast_language::sentence(error.message()))
 }
 
+/// Explains the rejection of a decision whose refund request has ended. One that has lost its last ticket has no seller
+/// either, so the API reports it as somebody else's.
+pub fn if_request_ended(error: PageError) -> PageError {
+    if !["not_owner", "refund_not_asked"].contains(&error.code()) {
+        return error;
+    }
+    let message = "Nothing was done, because this request has ended. It was decided, or its tickets were passed on.";
+    PageError::conflict("request_ended", message)
+}
+
 /// Returns the text for a refusal's code, or `None` if the message is clear enough.
 fn message_of(code: &str) -> Option<&'static str> {
     holdfast_language::find(&format!("refusal-{code}"))

@@ -15,6 +15,7 @@ use crate::client::error::PageError;
 const FIELD: &str = "shown";
 /// The code with which the API rejects an action whose stake has changed.
 pub const CHANGED: &str = "not_as_expected";
+pub const NOTHING_DONE: &str = "Nothing was done, because this has changed since you opened the page.";
 
 /// Returns the field's value for an action on money alone.
 pub fn amount(minor: impl std::borrow::Borrow<u64>, currency: impl std::fmt::Display) -> String {
@@ -62,6 +63,23 @@ pub fn with(visit: &Visit, expected: Option<Value>, mut body: Value) -> Value {
     body
 }
 
+/// Compares what a form has shown with what its page would show `now`, if the cluster does not. A change between this
+/// and the action passes, and a repeated form is rejected, because the first has changed the stake.
+pub async fn check_until_raised(
+    visit: &Visit,
+    form: &Form,
+    body: &Value,
+    now: impl Future<Output = Result<String, PageError>>,
+) -> Result<(), PageError> {
+    let chosen = body["ticketIds"].as_array();
+    let Some(shown) = expected(form.get(FIELD), chosen).filter(|_| !visit.is_raised) else { return Ok(()) };
+    if expected(&now.await?, chosen) == Some(shown) {
+        return Ok(());
+    }
+    let message = format!("{NOTHING_DONE} If you have sent the form twice, it was carried out once.");
+    Err(PageError::conflict("not_as_shown", &message))
+}
+
 /// Returns the sentences for staff about an action that was rejected as [`CHANGED`].
 pub fn difference(error: &PageError) -> String {
     let amount = error.member_as::<Amount>("amount").zip(error.member("currency"));
@@ -70,10 +88,7 @@ pub fn difference(error: &PageError) -> String {
         _ => format!("{} tickets", money::Count(count)),
     });
     let now = Vec::from_iter(tickets.into_iter().chain(amount.map(|(amount, currency)| amount.shown(&currency))));
-    format!(
-        "Nothing was done, because this has changed since you opened the page. It now concerns {}.",
-        now.join(" and ")
-    )
+    format!("{NOTHING_DONE} It now concerns {}.", now.join(" and "))
 }
 
 #[cfg(test)]

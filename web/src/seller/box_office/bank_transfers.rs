@@ -217,6 +217,7 @@ async fn record_amount(visit: &Visit, ids: &Ids, form: &Form) -> Result<&'static
     let order = read_order(visit, ids).await?;
     let amount = price::amount(form, "amount", order.currency)?;
     let body = json!({ "amount": amount.plain(), LARGE_AMOUNT: is_ticked(visit, form, LARGE_AMOUNT) });
+    shown::check_until_raised(visit, form, &body, std::future::ready(Ok(recorded(&order)))).await?;
     let recorded = visit.api.post(format!("/api{}/received", path(ids)), shown::expecting(visit, form, body));
     match recorded.once(&form.key_for(&["amount", LARGE_AMOUNT])).send().await {
         Ok(_) => Ok("received"),

@@ -5,8 +5,8 @@ use axum::extract::Path;
 use axum::response::Response;
 use serde_json::json;
 
-use super::order::{FOR_OPERATORS, OrderPath};
-use super::order_forms::{check_warned, read, send};
+use super::order::{FOR_OPERATORS, OrderPath, Stake};
+use super::order_forms::{check_warned, read, send, send_as_shown};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::form::Form;
@@ -32,7 +32,7 @@ async fn release(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<
 async fn refund_all(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
     let order = read(&visit, &at).await?;
     let done = match check_warned(&form, &order.unrefunded_tickets()) {
-        Ok(()) => send(&visit, format!("{}/refund", at.api()), &form, json!({})).await,
+        Ok(()) => send_as_shown(&visit, (&at, Stake::Left), format!("{}/refund", at.api()), &form, json!({})).await,
         changed => changed,
     };
     at.respond(&visit, &form, done.map(|()| "refund")).await
@@ -60,7 +60,8 @@ async fn record_paid(
     form: Form,
 ) -> Result<Response, PageError> {
     let at = OrderPath { show: None, order };
-    let done = send(&visit, format!("{}/refunds/{}/paid", at.api(), encoded(&refund)), &form, json!({})).await;
+    let path = format!("{}/refunds/{}/paid", at.api(), encoded(&refund));
+    let done = send_as_shown(&visit, (&at, Stake::Refund(&refund)), path, &form, json!({})).await;
     at.respond(&visit, &form, done.map(|()| "paid")).await
 }
 
@@ -70,7 +71,8 @@ async fn withdraw(
     form: Form,
 ) -> Result<Response, PageError> {
     let (at, body) = (OrderPath { show: None, order }, json!({ "reason": form.get("reason") }));
-    let done = send(&visit, format!("{}/refunds/{}/withdraw", at.api(), encoded(&refund)), &form, body).await;
+    let path = format!("{}/refunds/{}/withdraw", at.api(), encoded(&refund));
+    let done = send_as_shown(&visit, (&at, Stake::Refund(&refund)), path, &form, body).await;
     at.respond(&visit, &form, done.map(|()| "withdrawn")).await
 }
 

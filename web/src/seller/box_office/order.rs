@@ -40,6 +40,21 @@ pub fn path((show, order): &Ids) -> String {
     format!("/shows/{}/orders/{}", encoded(show), encoded(order))
 }
 
+/// The tickets or the money that a form acts on.
+pub(super) enum Stake<'a> {
+    Left,
+    Request,
+    Whole,
+    Due,
+    Refund(&'a str),
+}
+
+/// Returns the saved value of the form that corrects the `name` or the `email`.
+pub(super) fn saved(order: &Order, field: &str) -> FormState {
+    let value = if field == "name" { order.name.as_deref() } else { order.email.as_deref() };
+    FormState::of(&[(field, value.unwrap_or_default())])
+}
+
 /// The parameters of either address. A form that is sent to one acts in its role.
 #[derive(Deserialize)]
 pub struct OrderPath {
@@ -59,6 +74,22 @@ impl OrderPath {
 
     pub fn api(&self) -> String {
         self.below("/api", "/api")
+    }
+
+    /// Returns the field `shown` that a form of the page would have now.
+    pub(super) async fn stake(&self, visit: &Visit, stake: Stake<'_>) -> Result<String, PageError> {
+        let page = OrderPage::read(visit, self).await?;
+        Ok(match stake {
+            Stake::Left => page.shown_left(),
+            Stake::Request if page.order.open_request().is_none() => String::new(),
+            Stake::Request => page.shown_request(),
+            Stake::Whole => page.shown_whole(),
+            Stake::Due => page.shown_due(),
+            Stake::Refund(id) => {
+                let refund = page.order.refunds.iter().find(|refund| refund.id.to_string() == id);
+                refund.map(|refund| page.shown_refund(refund)).unwrap_or_default()
+            }
+        })
     }
 
     /// Leads to the order's page, which reports what was `done`, or shows it with the reason why it was not.
@@ -225,7 +256,11 @@ impl OrderPage {
     }
 
     fn has_valid_tickets(&self) -> bool {
-        self.order.is_complete() && !self.order.unrefunded_tickets().is_empty() && !self.is_cancelled()
+        self.order.has_valid_tickets() && !self.is_cancelled()
+    }
+
+    fn opened(&self, field: &str) -> String {
+        saved(&self.order, field).opened()
     }
 
     /// Returns the number of seats that a refund takes off sale, and that its form offers to sell again.

@@ -3,14 +3,14 @@
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_ledger::id::TicketId;
-use http::StatusCode;
 use serde_json::{Value, json};
 
-use super::order::{FOR_OPERATORS, FOR_STAFF, OrderPath, warning};
+use super::order::{FOR_OPERATORS, FOR_STAFF, OrderPath, Stake, saved, warning};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::refund_form::ticked;
 use crate::ui::form::Form;
+use crate::ui::refusal_message::if_request_ended;
 use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::{Line, Order, OrderExt, OrderRefundsExt};
 use crate::ui::visit::{Visit, go};
@@ -41,11 +41,23 @@ pub(super) async fn read(visit: &Visit, at: &OrderPath) -> Result<Order, PageErr
     visit.api.get(at.api()).uncounted().json().await
 }
 
-/// Sends a form with the tickets and the amount that its page has shown. Its key turns a double click into one action.
+/// Sends a form. Its key turns a double click into one action.
 pub(super) async fn send(visit: &Visit, path: String, form: &Form, body: Value) -> Result<(), PageError> {
     visit.signed_in()?;
     let key = form.key_for(&["ticket", "amount", "reason"]);
-    visit.api.post(path, shown::expecting(visit, form, body)).once(&key).send().await.map(drop)
+    visit.api.post(path, body).once(&key).send().await.map(drop)
+}
+
+/// Sends a form that acts only on the tickets and the amount that its page has shown.
+pub(super) async fn send_as_shown(
+    visit: &Visit,
+    (at, stake): (&OrderPath, Stake<'_>),
+    path: String,
+    form: &Form,
+    body: Value,
+) -> Result<(), PageError> {
+    shown::check_until_raised(visit, form, &body, Box::pin(at.stake(visit, stake))).await?;
+    send(visit, path, form, shown::expecting(visit, form, body)).await
 }
 
 /// Fails if one of these tickets has a warning that the form did not show.
@@ -53,9 +65,7 @@ pub(super) fn check_warned(form: &Form, lines: &[&Line]) -> Result<(), PageError
     if lines.iter().all(|line| warning(line).is_none() || form.get("warned").contains(&line.id.to_string())) {
         return Ok(());
     }
-    let mut error = PageError::bad("ticket_in_use", "Nothing was refunded: a ticket was used or passed on meanwhile");
-    error.status = StatusCode::CONFLICT;
-    Err(error)
+    Err(PageError::conflict("ticket_in_use", "Nothing was refunded: a ticket was used or passed on meanwhile"))
 }
 
 /// Puts the seats among these tickets, which are void by now, on sale again if the form says so. A used seat is taken.
@@ -78,7 +88,8 @@ async fn refund_ticked(visit: &Visit, at: &OrderPath, form: &Form) -> Result<(),
     let mut lines = order.unrefunded_tickets();
     lines.retain(|line| ticked.contains(&line.id.to_string().as_str()));
     check_warned(form, &lines)?;
-    send(visit, format!("{}/refund", at.api()), form, json!({ "ticketIds": ticked })).await?;
+    send_as_shown(visit, (at, Stake::Left), format!("{}/refund", at.api()), form, json!({ "ticketIds": ticked }))
+        .await?;
     relist_if_ticked(visit, at, form, &lines).await;
     Ok(())
 }
@@ -92,7 +103,8 @@ async fn refund_typed(visit: &Visit, at: &OrderPath, form: &Form) -> Result<(), 
     let order = read(visit, at).await?;
     let amount = price::amount(form, "amount", order.currency)?;
     check_warned(form, &order.unrefunded_tickets())?;
-    send(visit, format!("{}/refund", at.api()), form, json!({ "amount": amount.plain() })).await
+    let body = json!({ "amount": amount.plain() });
+    send_as_shown(visit, (at, Stake::Left), format!("{}/refund", at.api()), form, body).await
 }
 
 async fn refund_amount(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
@@ -105,7 +117,8 @@ async fn grant(visit: &Visit, at: &OrderPath, form: &Form) -> Result<(), PageErr
     let mut lines = order.unrefunded_tickets();
     lines.retain(|line| order.open_request().is_some_and(|request| request.open_ticket_ids.contains(&line.id)));
     check_warned(form, &lines)?;
-    send(visit, format!("/api/refund-requests/{}/grant", order.id), form, json!({})).await?;
+    let path = format!("/api/refund-requests/{}/grant", order.id);
+    send_as_shown(visit, (at, Stake::Request), path, form, json!({})).await.map_err(if_request_ended)?;
     relist_if_ticked(visit, at, form, &lines).await;
     Ok(())
 }
@@ -120,7 +133,8 @@ async fn refuse_request(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> 
         Some(_) => format!("/api/refund-requests/{}/refuse", encoded(&at.order)),
         None => format!("{}/refuse-refund", at.api()),
     };
-    let done = send(&visit, path, &form, json!({ "reason": form.get("reason") })).await;
+    let body = json!({ "reason": form.get("reason") });
+    let done = send_as_shown(&visit, (&at, Stake::Request), path, &form, body).await.map_err(if_request_ended);
     at.respond(&visit, &form, done.map(|()| "refused")).await
 }
 
@@ -132,7 +146,7 @@ async fn relist(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<R
 
 /// Leads back to the list of repayments, if the form is on it.
 async fn record_repaid(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
-    let done = send(&visit, format!("{}/repaid", at.api()), &form, json!({})).await;
+    let done = send_as_shown(&visit, (&at, Stake::Due), format!("{}/repaid", at.api()), &form, json!({})).await;
     if let Some(show) = at.show.as_deref().filter(|_| done.is_ok() && form.get("from") == "list") {
         return Ok(go(&format!("/sell/shows/{}/orders?repayment=due&done=repaid", encoded(show))));
     }
@@ -141,7 +155,7 @@ async fn record_repaid(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> R
 
 async fn record_unpaid(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
     let order = read(&visit, &at).await?;
-    let done = send(&visit, format!("{}/unpaid", at.api()), &form, json!({})).await;
+    let done = send_as_shown(&visit, (&at, Stake::Whole), format!("{}/unpaid", at.api()), &form, json!({})).await;
     if done.is_ok() {
         relist_if_ticked(&visit, &at, &form, &order.unrefunded_tickets()).await;
     }
@@ -150,24 +164,30 @@ async fn record_unpaid(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> R
 
 async fn withdraw_refunds(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
     let body = json!({ "reason": form.get("reason") });
-    let done = send(&visit, format!("{}/withdraw-refunds", at.api()), &form, body).await;
+    let done = send_as_shown(&visit, (&at, Stake::Due), format!("{}/withdraw-refunds", at.api()), &form, body).await;
     at.respond(&visit, &form, done.map(|()| "withdrawn")).await
 }
 
 async fn correct_email(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
     let (body, key) = (json!({ "email": form.get("email") }), form.key_for(&["email"]));
-    let saved = visit.api.put(format!("{}/email", at.api()), body).once(&key).json::<Order>().await;
+    let edits = form.edits(&saved(&read(&visit, &at).await?, "email"));
+    let response = edits.send(visit.api.put(format!("{}/email", at.api()), body).once(&key)).await;
+    let corrected = response.and_then(|response| response.json::<Order>());
     let is_same = |order: Order| order.email.is_some_and(|email| email.eq_ignore_ascii_case(form.get("before")));
-    at.respond(&visit, &form, saved.map(|order| if is_same(order) { "same-email" } else { "email" })).await
+    at.respond(&visit, &form, corrected.map(|order| if is_same(order) { "same-email" } else { "email" })).await
 }
 
 async fn correct_name(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
     let name = format!("/api/orders/{}/name", encoded(&at.order));
-    let done = visit.api.put(name, json!({ "name": form.get("name") })).send().await;
+    let edits = form.edits(&saved(&read(&visit, &at).await?, "name"));
+    let done = edits.send(visit.api.put(name, json!({ "name": form.get("name") }))).await;
     at.respond(&visit, &form, done.map(|_| "name")).await
 }
 
 async fn resend(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
+    if !read(&visit, &at).await?.has_valid_tickets() {
+        return at.respond(&visit, &form, Ok("resend")).await;
+    }
     let done = visit.api.post(format!("{}/resend", at.api()), json!({})).once(form.get("key")).send().await;
     at.respond(&visit, &form, done.map(|_| "resend")).await
 }

@@ -2,7 +2,7 @@
 
 use holdfast_events::wire::refunds::{RefundChannel, RefundHold, RefundState};
 
-use crate::ui::views::{BankTransferExt, Order, RefundExt};
+use crate::ui::views::{BankTransferExt, Order, OrderRefundsExt, RefundExt};
 
 /// Returns the message for the action that was `done`. Empty for an unknown one.
 pub fn notice(order: &Order, done: &str) -> String {
@@ -49,6 +49,7 @@ fn money_after_refund(order: &Order) -> String {
 
 fn of_other_action(order: &Order, done: &str) -> &'static str {
     match done {
+        "email" | "resend" if !order.has_valid_tickets() => "No tickets were sent, because none is valid any more.",
         "email" | "resend" | "requested" if order.email_rejected => "",
         "exchange" if order.email.is_some() && !order.email_rejected => {
             "The tickets are exchanged. The new ones are on their way to the buyer."

@@ -120,6 +120,7 @@ pub trait OrderRefundsExt {
     fn has_manual_refund(&self) -> bool;
     /// Returns the tickets that no refund has taken back or voided.
     fn unrefunded_tickets(&self) -> Vec<&Line>;
+    fn has_valid_tickets(&self) -> bool;
     /// Returns the tickets for which the buyer can request a refund. A change of the show overrules an earlier refusal.
     fn requestable_tickets(&self) -> Vec<&Line>;
     /// Returns the next time at which a refusal ends.
@@ -193,6 +194,10 @@ impl OrderRefundsExt for Order {
 
     fn unrefunded_tickets(&self) -> Vec<&Line> {
         self.tickets.iter().filter(|line| line.refund.is_none()).collect()
+    }
+
+    fn has_valid_tickets(&self) -> bool {
+        self.is_complete() && !self.unrefunded_tickets().is_empty() && !self.is_for_cancelled_shows()
     }
 
     fn requestable_tickets(&self) -> Vec<&Line> {

@@ -3,6 +3,7 @@
 use holdfast_events::order_number::order_number;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::gates::tonight;
+use holdfast_testkit::old_cluster::at_version;
 use holdfast_testkit::refunds::{TwoSellers, capture};
 use holdfast_testkit::shows::{Show, each, segment};
 use serde_json::json;
@@ -113,6 +114,76 @@ async fn an_operator_grants_exactly_the_request_that_the_page_has_shown() {
     assert_eq!(sale.void_tickets().await, 0);
     follow(&sale.operator, sale.operator.answer(second, &grant, &[]).await).await.has("no longer valid").has("$80.00");
     assert_eq!(sale.void_tickets().await, 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn until_the_raise_the_pages_compare_what_they_have_shown() {
+    let (_node, url) = at_version(11).await;
+    let ((organiser, client), mut buyer) = (Browser::with_client_at(&url).await, Client::signed_up(&url).await);
+    let mut show = Show::draft(&client, json!({})).await;
+    show.category(json!({"name": "Floor", "price": 40, "capacity": 9})).await;
+    show.publish().await;
+    let order = show.order(&buyer, json!({"quantity": 2})).await.is(201).id();
+    capture(&mut buyer, &order).await;
+    buyer.post(&format!("/api/orders/{order}/refund-request"), json!({})).await.is(201);
+    let (staff, list) = (format!("/sell/shows/{}/orders/{order}", show.id), "/refund-requests");
+    let grant = format!("{list}/{order}/grant");
+    for (page, action) in [(list, grant.clone()), (staff.as_str(), format!("{staff}/grant-refund"))] {
+        let page = organiser.get(page).await.is(200);
+        organiser.submit(&staff, &format!("{staff}/refund-amount"), &[("amount", "3")]).await.is(303);
+        organiser.answer(page, &action, &[]).await.is(409).has("Nothing was done");
+    }
+    organiser.submit(list, &grant, &[]).await.is(303);
+    let order = buyer.get(&format!("/api/orders/{order}")).await.body;
+    assert_eq!(each(&order["refunds"], "amountMinor"), [300, 300, 7_400]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_whose_ticket_was_passed_on_has_ended() {
+    let mut sale = Sale::paid().await;
+    sale.request(&[0]).await;
+    let page = sale.organiser.get("/refund-requests").await.is(200);
+    let offer = sale.buyer.post("/api/transfers", json!({"ticketIds": [sale.seats[0]]})).await.is(201).body;
+    Client::new().await.post("/api/transfers/accept", json!({"token": offer["token"]})).await.is(200);
+    let grant = format!("/refund-requests/{}/grant", sale.order);
+    sale.organiser.answer(page, &grant, &[]).await.is(409).has("this request has ended");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_buyers_request_never_turns_into_one_for_another_ticket() {
+    let (mut sale, (browser, mut buyer)) = (Sale::paid().await, Browser::with_client().await);
+    let floor = sale.show.category(json!({"name": "Floor", "price": 15, "capacity": 2})).await;
+    let placed = sale.show.order(&buyer, json!({"quantity": 2, "categoryId": floor})).await.is(201);
+    capture(&mut buyer, &placed.id()).await;
+    let (order, ticket) = (format!("/orders/{}", placed.id()), placed.body["tickets"][0]["id"].as_str().unwrap());
+    let (page, ask) = (browser.get(&order).await.is(200), format!("{order}/refund-request"));
+    sale.show.send("POST", &format!("{order}/refund"), json!({"ticketIds": [ticket]})).await.is(202);
+    let again = browser.answer(page, &ask, &[("ticket", ticket)]).await.is(409);
+    browser.answer(again, &ask, &[]).await.is(400).has("Tick at least one ticket");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_correction_that_a_colleague_has_made_is_shown_before_it_is_replaced() {
+    let mut sale = Sale::paid().await;
+    let order = sale.show.send("POST", "/issue", json!({"quantity": 1, "method": "cash"})).await.is(201).id();
+    let staff = format!("/sell/shows/{}/orders/{order}", sale.show.id);
+    for (field, first, second) in [("name", "Anna", "Berta"), ("email", "anna@example.com", "berta@example.com")] {
+        let (page, action) = (sale.organiser.get(&staff).await, format!("{staff}/{field}"));
+        sale.organiser.submit(&staff, &action, &[(field, first)]).await.is(303);
+        let again = sale.organiser.answer(page, &action, &[(field, second)]).await.is(409);
+        let again = again.has(&format!("Changed meanwhile to “{first}”")).has(&format!("value=\"{second}\""));
+        sale.organiser.answer(again, &action, &[(field, second)]).await.is(303);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn refunded_tickets_are_not_sent_again() {
+    let sale = Sale::paid().await;
+    let (staff, desk) = (sale.for_staff(), sale.for_operators());
+    let page = sale.organiser.get(&staff).await.is(200);
+    sale.operator.submit(&desk, &format!("{desk}/refund-all"), &[]).await.is(303);
+    let sent = sale.organiser.answer(page, &format!("{staff}/resend"), &[]).await;
+    follow(&sale.organiser, sent).await.has("No tickets were sent");
 }
 
 #[tokio::test(start_paused = true)]

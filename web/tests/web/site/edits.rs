@@ -19,7 +19,6 @@ const SINGLE_VALUES: &[&str] = &[
     "operator/rooms.rs",
     "operator/sellers.rs",
     "operator/webhooks.rs",
-    "seller/box_office/order_forms.rs",
     "seller/email_choices.rs",
     "seller/organiser/staff.rs",
     "seller/selling/event.rs",
