@@ -31,6 +31,7 @@ pub struct Offer {
     pub amount: String,
     pub is_current: bool,
     pub is_seated: bool,
+    pub is_add_on: bool,
     pub is_sold_out: bool,
     pub minor: u64,
     /// Present for a current price that is not the standard one.
@@ -89,6 +90,7 @@ impl Offer {
             amount: price.plain(&show.currency),
             is_current: false,
             is_seated: category.seated,
+            is_add_on: category.is_add_on(),
             is_sold_out: left == 0,
             minor: price.minor_in(&show.currency).unwrap_or_default(),
             steps: None,
@@ -161,6 +163,12 @@ fn priced(form: &Form, key: &str, count: usize, seats: Option<&[&str]>) -> Vec<V
         part
     };
     prices.into_iter().map(part).collect()
+}
+
+/// Returns the numbers and the buyer's details in a form or a query, which stay when staff go to the map or leave it.
+pub fn typed(fields: &[(String, String)]) -> Vec<(String, String)> {
+    let is_typed = |name: &str| name.starts_with(COUNT) || ["name", "email", "code", "payBy"].contains(&name);
+    fields.iter().filter(|(name, value)| is_typed(name) && !value.is_empty()).cloned().collect()
 }
 
 /// Returns the ticket and the category of each seat that a form names.

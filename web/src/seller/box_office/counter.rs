@@ -169,9 +169,20 @@ impl CounterPage {
         self.map.is_some() && offer.is_seated
     }
 
+    fn typed_query(&self) -> String {
+        self.map.as_ref().map(|map| View::default().query_with(&choice::typed(&map.view.choice))).unwrap_or_default()
+    }
+
     fn count_of(&self, offer: &Offer) -> &str {
         self.form_state.value(&offer.count_field())
     }
+}
+
+/// Returns the part of the map that a query or a form asks for. Its links keep what was typed.
+fn view_of(fields: &[(String, String)]) -> Option<View> {
+    let mut view = staff_seats::view_of(fields)?;
+    view.choice.extend(choice::typed(fields));
+    Some(view)
 }
 
 #[derive(Default, Deserialize)]
@@ -187,7 +198,8 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let Query(at) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
     let notice = if at.again { "This form was sent twice. Its tickets were issued once." } else { "" };
     let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(&uri).unwrap_or_default();
-    ok(&CounterPage { notice, ..CounterPage::read(&visit, &id, staff_seats::view_of(&pairs), &at.issued).await? })
+    let form_state = FormState::of_owned(choice::typed(&pairs));
+    ok(&CounterPage { notice, form_state, ..CounterPage::read(&visit, &id, view_of(&pairs), &at.issued).await? })
 }
 
 /// Returns the reason of a rejection, with the seat that it is about.
@@ -209,13 +221,18 @@ async fn reason(visit: &Visit, error: &PageError) -> String {
 pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let path = format!("/shows/{}", encoded(&id));
+    if !form.get("go").is_empty() {
+        let mut fields = choice::typed(form.fields());
+        fields.extend((form.get("go") == "map").then(|| (staff_seats::ON_MAP.into(), "yes".into())));
+        return Ok(go(&format!("/sell{path}/box-office{}", View::default().query_with(&fields))));
+    }
     // Staff take the money that the page shows, so they see the total of another code first.
     if form.get("code") != form.get("applied") || !form.get("apply").is_empty() {
         let alert = if form.get("method").is_empty() { "" } else { "Nothing was issued yet: check the new total." };
         if !form.get("ticket").is_empty() {
             return with_proposal(&visit, &id, &form, alert).await;
         }
-        let shown = CounterPage::read(&visit, &id, staff_seats::view_of(form.fields()), "").await?;
+        let shown = CounterPage::read(&visit, &id, view_of(form.fields()), "").await?;
         return ok(&CounterPage { alert: alert.into(), ..shown.with_sent(&visit, &form, form.form_state()).await? });
     }
     let issued = match choice::body(&form) {
@@ -242,7 +259,7 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
                 .await
         }
         Err(error) if error.is_correctable() => {
-            let shown = CounterPage::read(&visit, &id, staff_seats::view_of(form.fields()), "").await?;
+            let shown = CounterPage::read(&visit, &id, view_of(form.fields()), "").await?;
             let shown = shown.with_sent(&visit, &form, form.refused(&error)).await?;
             page(error.status, &CounterPage { alert: reason(&visit, &error).await, ..shown })
         }

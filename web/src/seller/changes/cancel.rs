@@ -28,11 +28,15 @@ struct CancelPage {
     alert: String,
 }
 
+async fn dry_run(visit: &Visit, show: &Show) -> Result<DryRun, PageError> {
+    visit.api.post(format!("/api{}/cancel", show.path()), json!({ "dryRun": true })).json().await
+}
+
 async fn render(visit: &Visit, show: Show, status: StatusCode, form_state: FormState) -> Result<Response, PageError> {
     if show.closed == Some(Closed::Cancelled) {
         return Ok(to_progress(&show.id));
     }
-    let dry_run = visit.api.post(format!("/api{}/cancel", show.path()), json!({ "dryRun": true })).json().await?;
+    let dry_run = dry_run(visit, &show).await?;
     let (chrome, alert) = (Chrome::new(visit, "sell"), alert(&form_state, &["message", "final"]));
     let (home, is_own) = (home(visit, &show), is_own(visit, &show));
     page(status, &CancelPage { chrome, show, home, is_own, dry_run, form_state, alert })
@@ -43,23 +47,38 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     render(&visit, managed(&visit, &id).await?, StatusCode::OK, FormState::default()).await
 }
 
+/// Cancels the show with the tickets and the sum that the form has shown. The ledger compares only their number.
+async fn cancel(visit: &Visit, show: &Show, form: &Form) -> Result<(), PageError> {
+    if form.get("final").is_empty() {
+        return Err(PageError::field("final", "required", "Tick the box to confirm"));
+    }
+    // Without the box, a busy sale could keep the show from being cancelled.
+    let sold = form.get("sold").parse::<u32>().ok().filter(|_| form.get("regardless").is_empty());
+    if sold.is_some() {
+        let sum = dry_run(visit, show).await?.sum();
+        if sum != form.get("sum") {
+            let now = if sum.is_empty() { "no money" } else { sum.as_str() };
+            return Err(PageError::conflict(
+                shown::CHANGED,
+                &format!("{} It now concerns {now}.", shown::NOTHING_DONE),
+            ));
+        }
+    }
+    let body =
+        shown::with(visit, sold.map(|sold| json!({ "ticketCount": sold })), json!({ "message": form.get("message") }));
+    match visit.api.post(format!("/api{}/cancel", show.path()), body).send().await {
+        Err(error) if error.code() == shown::CHANGED => {
+            Err(PageError::conflict(shown::CHANGED, &shown::difference(&error)))
+        }
+        cancelled => cancelled.map(drop),
+    }
+}
+
 /// `POST /sell/shows/{id}/cancel`
 pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let show = managed(&visit, &id).await?;
-    // Without the box, a busy sale could keep the show from being cancelled.
-    let sold = form.get("sold").parse::<u32>().ok().filter(|_| form.get("regardless").is_empty());
-    let body =
-        shown::with(&visit, sold.map(|sold| json!({ "ticketCount": sold })), json!({ "message": form.get("message") }));
-    let cancelled = match form.get("final") {
-        "" => Err(PageError::field("final", "required", "Tick the box to confirm")),
-        _ => visit.api.post(format!("/api{}/cancel", show.path()), body).send().await,
-    };
-    match cancelled {
-        Ok(_) => Ok(to_progress(&id)),
-        Err(error) if error.code() == shown::CHANGED => {
-            let changed = PageError::bad(shown::CHANGED, &shown::difference(&error));
-            render(&visit, show, error.status, form.refused(&changed)).await
-        }
+    match cancel(&visit, &show, &form).await {
+        Ok(()) => Ok(to_progress(&id)),
         Err(error) if error.is_correctable() && !error.is_out_of_date() => {
             render(&visit, show, error.status, form.refused(&error)).await
         }

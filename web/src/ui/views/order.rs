@@ -114,6 +114,8 @@ pub trait OrderExt {
     fn left(&self) -> String;
     fn currency_lower(&self) -> String;
     fn line_price(&self, line: &Line) -> String;
+    /// `2 tickets · 1 add-on`
+    fn counted(&self) -> String;
     /// `Hamlet · 2 tickets`, or the title of the only ticket.
     fn title(&self) -> String;
     /// Returns the seat of the first of several tickets that are all for one event. Pages name that event once.
@@ -207,14 +209,16 @@ impl OrderExt for Order {
         line.price.shown(self.currency.code())
     }
 
+    fn counted(&self) -> String {
+        count_of(&Vec::from_iter(self.tickets.iter().map(|line| &line.seat)))
+    }
+
     fn title(&self) -> String {
         let [first, rest @ ..] = self.tickets.as_slice() else { return t!("order").into() };
         let count = self.tickets.len();
         match self.shared_event().and_then(|seat| seat.event_name.as_ref()) {
             _ if rest.is_empty() => first.name(),
-            Some(event) => {
-                in_one_line(&[event.to_string(), count_of(&Vec::from_iter(self.tickets.iter().map(|line| &line.seat)))])
-            }
+            Some(event) => in_one_line(&[event.to_string(), self.counted()]),
             None if rest.iter().all(|line| line.title == first.title) => {
                 t!("order-event-count-tickets", event = first.title, count)
             }

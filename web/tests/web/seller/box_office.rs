@@ -107,6 +107,20 @@ async fn a_seat_that_was_locked_meanwhile_is_named_and_a_kept_one_is_issued() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_counter_keeps_its_input_on_the_way_to_the_map_and_counts_add_ons_apart() {
+    let mut theatre = Theatre::open().await;
+    let parking = theatre.show.category(json!({"name": "Parking", "price": 5, "capacity": 2, "days": []})).await;
+    let [floor, parking] = [&theatre.floor, &parking].map(|category| format!("count:{category}:"));
+    let (issue, counter) = (theatre.page("/box-office/issue"), theatre.get("/box-office").await.has(" data-add-on"));
+    let typed = [(floor.as_str(), "2"), (parking.as_str(), "1"), ("name", "Ada & Ben"), ("go", "map")];
+    let map = theatre.follow(theatre.organiser.answer(counter, &issue, &typed).await).await;
+    let map = map.has("A hollow seat").has("value=\"Ada &#38; Ben\"");
+    let issued = theatre.organiser.answer(map, &issue, &[("method", "cash")]).await;
+    theatre.follow(issued).await.has("Issued: 2 tickets · 1 add-on · $35.00");
+    theatre.get("/orders").await.has("2 tickets · 1 add-on");
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_counter_sells_seats_and_standing_tickets_in_one_order() {
     let theatre = Theatre::open().await;
     let (issue, floor) = (theatre.page("/box-office/issue"), format!("count:{}:", theatre.floor));
@@ -138,13 +152,15 @@ async fn a_request_that_has_changed_is_shown_again_before_it_is_decided() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cancellation_names_the_sold_tickets_unless_staff_accept_further_sales() {
+async fn a_cancellation_names_its_tickets_and_their_sum_unless_staff_accept_further_sales() {
     let mut theatre = Theatre::open().await;
     let (cancel, sale) = (theatre.page("/cancel"), json!({"quantity": 1, "method": "cash"}));
     let page = theatre.get("/cancel").await.has_not("regardless");
     theatre.issue(sale.clone()).await;
     let again = theatre.organiser.answer(page, &cancel, &[("final", "yes"), ("message", "Storm")]).await.is(409);
-    let again = again.has("now concerns 1 ticket.").has("Storm").has("name=\"regardless\"");
+    let again = again.has("now concerns $").has("Storm").has("name=\"regardless\"");
+    theatre.issue(json!({"quantity": 1, "method": "complimentary"})).await;
+    let again = theatre.organiser.answer(again, &cancel, &[("final", "yes")]).await.is(409).has("concerns 2 tickets.");
     theatre.issue(sale).await;
     theatre.organiser.answer(again, &cancel, &[("final", "yes"), ("regardless", "yes")]).await.is(303);
 }
