@@ -8,7 +8,7 @@ use holdfast_testkit::shows::{Show, each, segment};
 use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::browser::{Browser, Page, filled};
+use crate::browser::{Browser, Page, WholeForm, filled};
 
 /// A show of tonight with four seats at 40 dollars, or 10 for a child, and standing tickets at 15.
 struct Theatre {
@@ -115,7 +115,7 @@ async fn the_counter_keeps_its_input_on_the_way_to_the_map_and_counts_add_ons_ap
     let typed = [(floor.as_str(), "2"), (parking.as_str(), "1"), ("name", "Ada & Ben"), ("go", "map")];
     let map = theatre.follow(theatre.organiser.answer(counter, &issue, &typed).await).await;
     let map = map.has("A hollow seat").has("value=\"Ada &#38; Ben\"");
-    let issued = theatre.organiser.answer(map, &issue, &[("method", "cash")]).await;
+    let issued = WholeForm::of(&map, "unseated").send(&theatre.organiser, &[("method", "cash")]).await;
     theatre.follow(issued).await.has("Issued: 2 tickets · 1 add-on · $35.00");
     theatre.get("/orders").await.has("2 tickets · 1 add-on");
 }
