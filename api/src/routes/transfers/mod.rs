@@ -242,7 +242,7 @@ async fn accept(
     }
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     app.read_own(done.index, |_| Ok(())).await?;
-    let caller = holder::of_own(&app, caller, transfer.0).await?;
+    let caller = holder::of_own(&app, caller, transfer.0).await.map_err(|_| ApiError::done_unseen(done.index))?;
     respond(&app, &caller, transfer, &done).await
 }
 
