@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{Cause, Evidence, RequestEnd, Subject};
+use super::evidence::{Cause, Evidence, RequestEnd, ResaleStage, Subject};
 use crate::clients::office::Office;
 use crate::clients::request::Request;
 use crate::clients::trade::Trade;
 
-/// Checks that an acknowledged request for a refund disappears only with the transfer of a ticket, and that a rejected
+/// Checks that an acknowledged request for a refund disappears only with a ticket that is passed on, and that a rejected
 /// one stays rejected unless an operator, a cancellation or a resale refunds the order after all, or its payer asks for
 /// another ticket.
 pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
@@ -27,8 +27,12 @@ pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
         })
         .chain(refunded_unasked)
         .collect();
-    let transferred: BTreeSet<&String> = (evidence.events.rows.iter())
-        .flat_map(|row| if let Subject::Transfer { tickets, .. } = &row.subject { &tickets[..] } else { &[] })
+    let passed_on: BTreeSet<&String> = (evidence.events.rows.iter())
+        .flat_map(|row| match &row.subject {
+            Subject::Transfer { tickets, .. } => &tickets[..],
+            Subject::Resale(resale) if resale.stage == ResaleStage::Sold => std::slice::from_ref(&resale.ticket),
+            _ => &[],
+        })
         .collect();
     let mut wrong = Vec::new();
     for (call, response) in evidence.answered() {
@@ -47,7 +51,7 @@ pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
         }
         let may_be_granted = end.refunded || reopened.contains(order.as_str());
         match end.refund_request {
-            None if !is_refused && end.tickets.iter().any(|ticket| transferred.contains(ticket)) => {}
+            None if !is_refused && end.tickets.iter().any(|ticket| passed_on.contains(ticket)) => {}
             None => wrong.push(format!("the request for the money of order {order} has disappeared")),
             Some(request) if is_refused && request != RequestEnd::Refused && !may_be_granted => {
                 wrong.push(format!("the refund of order {order} was refused, and its request is {request:?}"));

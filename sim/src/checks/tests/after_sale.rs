@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use super::example::{answer, call, good, objections, only};
 use crate::checks::after_sale::refund_requests;
-use crate::checks::evidence::{Cause, Evidence, Refund, RequestEnd, Row, Stage, Subject};
+use crate::checks::evidence::{Cause, Evidence, Refund, RequestEnd, Resale, ResaleStage, Row, Stage, Subject};
 use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
 use crate::world::bank::ChargeStatus;
@@ -68,6 +68,16 @@ fn asked_back(run: &mut Evidence, end: Option<RequestEnd>) {
 fn a_refund_request_that_disappears_is_seen() {
     assert_eq!(objections(|run| asked_back(run, Some(RequestEnd::Open))), BTreeSet::new());
     assert_eq!(objections(|run| asked_back(run, None)), only("refund requests"));
+    let objects_at = |stage| {
+        let mut run = good();
+        asked_back(&mut run, None);
+        let (id, kind, entity, user, detail, time_ms, version) = Default::default();
+        let resale = Resale { order: "o1".into(), ticket: "t1".into(), listing: "t9".into(), price_minor: 500, stage };
+        let subject = Subject::Resale(resale);
+        run.events.rows.push(Row { seq: 1, index: 17, time_ms, id, kind, entity, version, user, detail, subject });
+        !refund_requests(&run).is_empty()
+    };
+    assert_eq!([ResaleStage::Listed, ResaleStage::Sold].map(objects_at), [true, false]);
 }
 
 #[test]
