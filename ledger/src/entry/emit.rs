@@ -1,6 +1,6 @@
 //! The events that changes of entities emit.
 //!
-//! `changes.rs` makes the changes, `outbox.rs` stores the events, and `history.rs` the changes behind them.
+//! `changes/` makes the changes, `outbox.rs` stores the events, and `history.rs` the changes behind them.
 
 use crate::entities::{
     BankTransfer, Category, Change, NamedPrice, Order, OrderStatus, Payment, Place, Show, Ticket, User,

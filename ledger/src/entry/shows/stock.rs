@@ -1,4 +1,4 @@
-//! The counters and indexes of a show that follow from its tickets. Only `changes.rs` and the migration call this.
+//! The counters and indexes of a show that follow from its tickets. Only `changes/` and the migration call this.
 
 use crate::entities::{Allocation, CategoryKind, CodeId, Holding, PriceId, Show, Stock, StockClass, Ticket};
 use crate::entry::Entry;
