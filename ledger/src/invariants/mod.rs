@@ -3,7 +3,7 @@
 //! Every promise is checked independently. Counters are counted again, and the hash is summed again. An index must
 //! contain exactly the rows that follow from its entities.
 //!
-//! This file checks users and their records, and `trade.rs` tickets, orders and payments. `after_sale.rs` checks
+//! `users.rs` checks users and their records, and `trade.rs` tickets, orders and payments. `after_sale.rs` checks
 //! requests for a refund and admissions, and `record.rs` events and histories. `shows.rs` checks shows and their stock,
 //! and `sales.rs` the sellers' records.
 //!
@@ -11,15 +11,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::email;
-use crate::entities::{
-    ApiKey, Bootstrap, IdempotencyRecord, NodeKey, Order, PaymentStatus, Personal, Request, ServiceKey, Session, User,
-    Webhook,
-};
-use crate::id::{ID_BYTES, Id, OrderId, SessionId, TicketId, UserId};
-use crate::limits::{
-    API_KEYS_PER_USER_MAX, NODE_KEYS_MAX, PUBLIC_KEY_BYTES, SERVICE_KEYS_MAX, TOKEN_HASH_BYTES, WEBHOOKS_MAX,
-};
+use self::indexes::INDEXES;
+use crate::entities::PaymentStatus;
+use crate::id::{Id, UserId};
 use crate::state::{Meta, State};
 use crate::storage::forms::Versioned;
 use crate::storage::rows::{corrupt, decode, row_hash};
@@ -31,8 +25,10 @@ mod after_sale;
 mod bank_transfers;
 mod bookings;
 mod box_office;
+mod cluster;
 mod discounts;
 mod door;
+mod indexes;
 mod organisers;
 mod payouts;
 mod record;
@@ -46,6 +42,7 @@ mod shows;
 mod ticket_line;
 mod trade;
 mod transfers;
+mod users;
 
 /// The highest number of violations in a report.
 pub const VIOLATIONS_MAX: usize = 100;
@@ -160,110 +157,6 @@ impl Counts {
         }
     }
 }
-
-/// The tables whose rows follow from others.
-const INDEXES: &[Table] = &[
-    Table::LostChargesUnsettled,
-    Table::Personal,
-    Table::UsersByEmail,
-    Table::UsersByEmailPart,
-    Table::TicketsAvailable,
-    Table::TicketsBySeller,
-    Table::TicketsByExternalId,
-    Table::TicketsByWord,
-    Table::OrdersByUser,
-    Table::OrdersByShow,
-    Table::OrdersByName,
-    Table::OrdersByExternalId,
-    Table::Barcodes,
-    Table::KeptSoldSeats,
-    Table::OrganiserLogoFiles,
-    Table::RepaymentsDue,
-    Table::BankTransfers,
-    Table::BankTransfersOpen,
-    Table::BankTransfersByTime,
-    Table::LocksByUser,
-    Table::Deadlines,
-    Table::PaymentsOpen,
-    Table::PaymentsTroubled,
-    Table::RefundRequestsOpen,
-    Table::RefundRequestsBySeller,
-    Table::Refunds,
-    Table::RefundQueue,
-    Table::RefundsOwed,
-    Table::ResoldTickets,
-    Table::ShowsSuspended,
-    Table::RefundSums,
-    Table::RefundsHeld,
-    Table::Takings,
-    Table::IdempotencyByAge,
-    Table::History,
-    Table::RequestsByEnd,
-    Table::Watchers,
-    Table::LineByTicket,
-    Table::PlacesByUser,
-    Table::LinesClosing,
-    Table::ShowsByKey,
-    Table::ShowsByStart,
-    Table::ShowsByWord,
-    Table::SectionWords,
-    Table::ShowsBySection,
-    Table::ShowsSellingLate,
-    Table::ShowsBySeller,
-    Table::ShowsByProduction,
-    Table::ShowJobsDue,
-    Table::JobRecipients,
-    Table::ShowReminders,
-    Table::Pictures,
-    Table::TicketsByShow,
-    Table::Lots,
-    Table::TicketsBySeat,
-    Table::DuplicateSeats,
-    Table::Categories,
-    Table::Segments,
-    Table::Seats,
-    Table::FreeRuns,
-    Table::FreeStanding,
-    Table::Buyers,
-    Table::WaitingLists,
-    Table::GuestsByEnd,
-    Table::GuestsByEmail,
-    Table::SummariesByEnd,
-    Table::OffersByEnd,
-    Table::OffersByUser,
-    Table::TicketsReceived,
-    Table::ResaleOffers,
-    Table::Doors,
-    Table::GatesByDoor,
-    Table::GuestLists,
-    Table::Sales,
-    Table::SaleRefunds,
-    Table::Bookings,
-    Table::BookingsByTime,
-    Table::ReceiptCounters,
-    Table::ResaleTotals,
-    Table::RoomsActive,
-    Table::PassesUnused,
-    Table::EarningsByTime,
-    Table::EarningsByBalance,
-    Table::EarningsByShow,
-    Table::Balances,
-    Table::BalancesDue,
-    Table::PayoutsOpen,
-    Table::PayoutsFailed,
-    Table::FeeTotals,
-    Table::RefundsUncovered,
-    Table::BalancesUncovered,
-    Table::BalanceTotals,
-    Table::PayoutReferences,
-    Table::PayoutAccountTasks,
-    Table::DeliveriesByTime,
-    Table::DeliveriesBySeller,
-    Table::DiscountCodes,
-    Table::DiscountsByCode,
-    Table::DiscountsByProduction,
-    Table::DiscountCodeCounts,
-];
 
 impl<S: Read> Scan<'_, S> {
     fn run(&mut self) -> Result<(), StoreError> {
@@ -432,172 +325,6 @@ impl<S: Read> Scan<'_, S> {
             let in_time = first.is_none_or(|first_ms| front.is_some_and(|front_ms| front_ms <= first_ms));
             self.holds(in_time, || format!("{table:?} begins at {first:?}, before {front:?}"));
         }
-        Ok(())
-    }
-
-    fn check_user(&mut self, key: &[u8], user: &User) -> Result<(), StoreError> {
-        let id = UserId(self.id(Table::Users, key, 0)?);
-        self.counts.users += 1;
-        self.check_versions(id.0, user.version, &[])?;
-        let mut locks = 0;
-        for key in self.state.keys(Table::LocksByUser, id.as_bytes(), usize::MAX)? {
-            let order = OrderId(self.id(Table::LocksByUser, &key, ID_BYTES)?);
-            locks += self.state.row_required::<Order>(Table::Orders, order.as_bytes())?.lines.len() as u64;
-        }
-        for lock in &user.locks {
-            let order: Order = self.state.row_required(Table::Orders, lock.as_bytes())?;
-            locks += order.lines.len() as u64;
-            self.holds(order.user == id && order.status.holds_tickets(), || {
-                format!("user {id} holds order {lock}, which is {order:?}")
-            });
-        }
-        let sessions = self.count(Table::Sessions, id.as_bytes())?;
-        let records = self.count_if(Table::Idempotency, id.as_bytes(), |key, row| {
-            Ok(decode::<IdempotencyRecord>(Table::Idempotency, key, row)?.tagged.uncounted.is_none())
-        })?;
-        let requests = self.count(Table::Requests, id.as_bytes())?;
-        let watches = self.count(Table::WatchesByUser, id.as_bytes())?;
-        let places = self.count(Table::PlacesByUser, id.as_bytes())?;
-        for (what, recorded, counted) in [
-            ("live locks", user.locks_live, locks),
-            ("sessions", user.sessions, sessions),
-            ("idempotency records", user.idempotency_records, records),
-            ("requests", user.requests, requests),
-            ("watches", user.watches, watches),
-            ("places", user.places, places),
-        ] {
-            self.holds(u64::from(recorded) == counted, || format!("user {id} has {recorded} {what}, a scan {counted}"));
-        }
-        let in_good_standing = user.in_good_standing();
-        self.holds(in_good_standing || sessions + locks + places == 0, || {
-            format!("user {id} is banned or erased and has {sessions} sessions, {locks} locks and {places} places")
-        });
-        self.holds(!user.erased || requests + watches == 0, || {
-            format!("user {id} is erased and has {requests} requests and {watches} watches")
-        });
-        self.check_guest(id, user)?;
-        if user.erased {
-            let personal: Option<Personal> = self.state.row(Table::Personal, key)?;
-            self.holds(personal.is_none(), || format!("user {id} is erased and has personal data"));
-            return Ok(());
-        }
-        let personal: Personal = self.state.row_required(Table::Personal, key)?;
-        self.index(Table::Personal, key, &personal)?;
-        if self.state.email_is_indexed(id) {
-            let parts = self.state.stored_email_keys(id, &personal.email)?;
-            parts.iter().try_for_each(|part| self.index(Table::UsersByEmailPart, part, &()))?;
-        }
-        self.holds(personal.password_hash.is_empty() == user.guest.is_some(), || {
-            format!("user {id} is a guest with a password, or an account without one")
-        });
-        if user.guest.is_some() {
-            let key = self.state.guest_address_key(id, &personal.email);
-            return key.map_or(Ok(()), |key| self.index(Table::GuestsByEmail, &key, &()));
-        }
-        self.index(Table::UsersByEmail, email::folded(&personal.email).as_bytes(), &id)
-    }
-
-    /// Checks that a guest has at most one live order, and waits for the sweep exactly if they have never ordered.
-    fn check_guest(&mut self, id: UserId, user: &User) -> Result<(), StoreError> {
-        let Some(guest) = user.guest else { return Ok(()) };
-        let orders = self.count(Table::OrdersByUser, id.as_bytes())?;
-        let counted = orders == u64::from(guest.orders) || user.erased;
-        let fits =
-            counted && guest.expires_ms.is_some() == (guest.orders + guest.received == 0) && user.locks.len() <= 1;
-        self.holds(fits && !user.roles.seller, || format!("guest {id} has {orders} orders: {user:?}"));
-        guest.expires_ms.map_or(Ok(()), |end_ms| self.index(Table::GuestsByEnd, &keys::deadline(end_ms, id.0), &()))
-    }
-
-    /// Checks that a guest who has joined another user is erased, and has kept no purchase.
-    fn check_joined_guest(&mut self, key: &[u8], successor: &UserId) -> Result<(), StoreError> {
-        let id = UserId(self.id(Table::GuestsJoined, key, 0)?);
-        self.state.row_required::<User>(Table::Users, successor.as_bytes())?;
-        // The sweep deletes a guest who has never ordered, also after they have joined.
-        let user: Option<User> = self.state.row(Table::Users, key)?;
-        let is_empty = user.as_ref().is_none_or(|user| user.erased) && !self.state.has_purchases(id)?;
-        self.holds(is_empty, || format!("guest {id} has joined user {successor}, and is {user:?}"));
-        Ok(())
-    }
-
-    fn check_session(&mut self, key: &[u8], session: &Session) -> Result<(), StoreError> {
-        let user = self.id(Table::Sessions, key, 0)?;
-        let id = SessionId(self.id(Table::Sessions, key, ID_BYTES)?);
-        self.state.row_required::<User>(Table::Users, user.as_bytes())?;
-        self.holds(session.created_ms <= self.state.meta().now_ms, || format!("session {id} is from the future"));
-        Ok(())
-    }
-
-    /// Checks that a key belongs to a user in good standing, who has no more keys than allowed.
-    fn check_api_key(&mut self, key: &[u8], _: &ApiKey) -> Result<(), StoreError> {
-        let id = self.id(Table::ApiKeys, key, 0)?;
-        let user: User = self.state.row_required(Table::Users, id.as_bytes())?;
-        let count = self.count(Table::ApiKeys, id.as_bytes())?;
-        self.holds(user.in_good_standing() && count <= API_KEYS_PER_USER_MAX as u64, || {
-            format!("user {id} has {count} API keys: {user:?}")
-        });
-        Ok(())
-    }
-
-    fn check_idempotency(&mut self, key: &[u8], record: &IdempotencyRecord) -> Result<(), StoreError> {
-        let user = self.id(Table::Idempotency, key, 0)?;
-        self.counts.idempotency_records += 1;
-        self.state.row_required::<User>(Table::Users, user.as_bytes())?;
-        let meta = self.state.meta();
-        let in_the_past = record.index <= meta.index && record.recorded_ms <= meta.now_ms;
-        self.holds(in_the_past, || corrupt(Table::Idempotency, key, "from the future").to_string());
-        self.index(Table::IdempotencyByAge, &keys::aged(record.recorded_ms, key), &())
-    }
-
-    fn check_request(&mut self, key: &[u8], request: &Request) -> Result<(), StoreError> {
-        let user = self.id(Table::Requests, key, 0)?;
-        self.state.row_required::<User>(Table::Users, user.as_bytes())?;
-        let in_the_past = request.created_ms <= self.state.meta().now_ms;
-        self.holds(in_the_past, || corrupt(Table::Requests, key, "from the future").to_string());
-        self.index(Table::RequestsByEnd, &keys::aged(request.expires_ms, key), &())
-    }
-
-    /// Checks that the first operator is a user, and that there is at most one token for that role, and one forced.
-    fn check_bootstrap(&mut self, key: &[u8], bootstrap: &Bootstrap) -> Result<(), StoreError> {
-        let is_forced = key == Bootstrap::FORCED_KEY && bootstrap.claimed_by.is_none();
-        let well_formed = (key.is_empty() || is_forced) && bootstrap.token_hash.len() == TOKEN_HASH_BYTES;
-        self.holds(well_formed, || corrupt(Table::Bootstrap, key, "not the bootstrap token").to_string());
-        match bootstrap.claimed_by {
-            Some(user) => self.state.row_required::<User>(Table::Users, user.as_bytes()).map(drop),
-            None => Ok(()),
-        }
-    }
-
-    fn check_service_key(&mut self, key: &[u8], service_key: &ServiceKey) -> Result<(), StoreError> {
-        let well_formed = service_key.public_key.len() == PUBLIC_KEY_BYTES && std::str::from_utf8(key).is_ok();
-        self.holds(well_formed, || corrupt(Table::ServiceKeys, key, "not a public key").to_string());
-        let count = self.count(Table::ServiceKeys, &[])?;
-        self.holds(count <= SERVICE_KEYS_MAX as u64, || format!("{count} keys of services"));
-        Ok(())
-    }
-
-    fn check_webhook(&mut self, key: &[u8], webhook: &Webhook) -> Result<(), StoreError> {
-        let id = self.id(Table::Webhooks, key, 0)?;
-        let in_order = webhook.created_ms <= webhook.updated_ms && webhook.updated_ms <= self.state.meta().now_ms;
-        self.holds(in_order, || format!("webhook {id} is from the future"));
-        let count = self.count(Table::Webhooks, &[])?;
-        self.holds(count <= (WEBHOOKS_MAX + crate::limits::ORGANISER_WEBHOOKS_MAX) as u64, || {
-            format!("{count} webhooks")
-        });
-        Ok(())
-    }
-
-    fn check_watch(&mut self, key: &[u8], _: &()) -> Result<(), StoreError> {
-        let user = self.id(Table::WatchesByUser, key, 0)?;
-        let ticket = TicketId(self.id(Table::WatchesByUser, key, ID_BYTES)?);
-        self.state.row_required::<User>(Table::Users, user.as_bytes())?;
-        self.index(Table::Watchers, &keys::pair(ticket.0, user), &())
-    }
-
-    fn check_node_key(&mut self, key: &[u8], node_key: &NodeKey) -> Result<(), StoreError> {
-        let well_formed = node_key.public_key.len() == PUBLIC_KEY_BYTES && std::str::from_utf8(key).is_ok();
-        self.holds(well_formed, || corrupt(Table::NodeKeys, key, "not a public key").to_string());
-        let count = self.count(Table::NodeKeys, &[])?;
-        self.holds(count <= NODE_KEYS_MAX as u64, || format!("{count} signing keys"));
         Ok(())
     }
 }

@@ -3,10 +3,11 @@
 
 use super::*;
 use crate::entities::{
-    Admission, AuditRow, CancelReason, Holding, OrderStatus, Payment, PaymentStatus, PaymentStep, Place, PlaceStatus,
-    RefundRequest, Ticket,
+    Admission, AuditRow, Bootstrap, CancelReason, Holding, IdempotencyRecord, NodeKey, Order, OrderStatus, Payment,
+    PaymentStatus, PaymentStep, Place, PlaceStatus, RefundRequest, ServiceKey, Session, Ticket, User,
 };
 use crate::event::Event;
+use crate::id::ID_BYTES;
 use crate::market::Market;
 use crate::storage::store::Write;
 use crate::version::Feature;
