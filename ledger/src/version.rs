@@ -353,6 +353,8 @@ features! {
     MixedIssues = 12,
     /// An order that was never paid leaves its till with its tickets.
     UnpaidTills = 12,
+    /// A later list gives an imported ticket its missing price.
+    LatePrices = 12,
 }
 
 impl Feature {

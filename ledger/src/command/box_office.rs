@@ -124,7 +124,16 @@ tagged_fields! {
         /// The file that the new tickets are from.
         1 => file: ImportFile, since Feature::ImportFiles.since();
         2 => barcodes: Vec<LateBarcode>, since Feature::ImportFiles.since();
+        3 => prices: Vec<LatePrice>, since Feature::LatePrices.since();
     }
+}
+
+/// The price of a ticket that was imported without one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LatePrice {
+    /// A key by which the show knows the ticket.
+    pub known: ImportKey,
+    pub price_minor: u64,
 }
 
 /// The barcode of a ticket that was imported without one.

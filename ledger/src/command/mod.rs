@@ -43,7 +43,7 @@ pub use actor::Actor;
 pub use arguments::{NewAnswer, NewTicket, Seen, Wanted};
 pub use bank_transfers::{BankMoneyFields, BankRequest, OrganiserFields};
 pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
-pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode};
+pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode, LatePrice};
 pub use category_edit::{CategoryEdit, PriceEdit};
 pub use discounts::{CodeChange, DiscountChange, DiscountFields};
 pub use door::{OfflineScan, Scanner};

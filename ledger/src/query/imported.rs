@@ -1,9 +1,9 @@
 //! Queries about tickets that were sold elsewhere. Empty below version 9 of the cluster.
 
 use super::pages::{Cursor, List, Page, page};
-use crate::entities::{ImportFile, ImportKey, Order, Personal, Ticket};
-use crate::id::{OrderId, ShowId, TicketId};
-use crate::identity::Digest;
+use crate::entities::{Holding, ImportFile, ImportKey, Order, Personal, SectionNames, Ticket};
+use crate::id::{CategoryId, OrderId, ShowId, TicketId};
+use crate::identity::{Digest, digest};
 use crate::limits::{PAGE_SCAN_MAX, STEP_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
@@ -37,6 +37,56 @@ pub fn imported_ticket<S: Read>(
 /// Returns the digest of the barcode that stands for a code, if there is one.
 pub fn barcode_of<S: Read>(state: &State<S>, code: Code) -> Result<Option<Digest>, StoreError> {
     if code.issue > 0 { Ok(None) } else { state.row(Table::Barcodes, &keys::pair(code.ticket.0, code.order.0)) }
+}
+
+/// Returns whether a later list can give a ticket its price: it has none, and is neither resold nor in a refund.
+pub fn lacks_price<S: Read>(state: &State<S>, known: KnownTicket) -> Result<bool, StoreError> {
+    let Some(held) = known.held else { return Ok(false) };
+    let ticket: Ticket = state.row_required(Table::Tickets, held.as_bytes())?;
+    let is_own = ticket.holding == Holding::Sold { order: known.code.order } && ticket.custody.resold_as.is_none();
+    if !is_own || ticket.price_minor > 0 {
+        return Ok(false);
+    }
+    let order: Order = state.row_required(Table::Orders, known.code.order.as_bytes())?;
+    let refunds = state.refunds_of(known.code.order, &order)?;
+    Ok(refunds.iter().flat_map(|(_, refund)| &refund.lines).all(|line| line.ticket != held))
+}
+
+/// A seat of a plan.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LabelledSeat {
+    /// Its section, row and label.
+    pub labels: [String; 3],
+    pub ticket: TicketId,
+    pub category: CategoryId,
+}
+
+/// Returns the seats with these rows and labels, in all sections. `None` if that takes more than [`PAGE_SCAN_MAX`]
+/// reads, or if the plan is older than the list of its sections.
+pub fn seats_labelled<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    wanted: &[(String, String)],
+) -> Result<Option<Vec<LabelledSeat>>, StoreError> {
+    let Some(first) = super::segments(state, show, None, None, 1)?.rows.pop() else { return Ok(None) };
+    let SectionNames(sections) = state.row(Table::SectionNames, show.as_bytes())?.unwrap_or_default();
+    if !sections.contains(&first.seats.section) || sections.len() * wanted.len() > PAGE_SCAN_MAX {
+        return Ok(None);
+    }
+    let (row_of_show, mut found) = (super::show(state, show)?, Vec::<LabelledSeat>::new());
+    for (row, label) in wanted {
+        for section in &sections {
+            for id in state.tickets_at_seat(show, &digest(&[section, row, label]), PAGE_SCAN_MAX)? {
+                let ticket: Ticket = state.row_required(Table::Tickets, id.as_bytes())?;
+                let Some(category) = ticket.allocation.map(|it| it.category) else { continue };
+                let is_live = row_of_show.as_ref().is_some_and(|it| it.has_category(category));
+                if is_live && found.iter().all(|seat| seat.ticket != id) {
+                    found.push(LabelledSeat { labels: [section, row, label].map(String::clone), ticket: id, category });
+                }
+            }
+        }
+    }
+    Ok(Some(found))
 }
 
 /// The buyer of an imported order, as the order has them today. A text is empty if it has none.

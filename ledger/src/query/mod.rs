@@ -91,8 +91,8 @@ pub use group_seats::group_seats;
 pub(crate) use guests::owners_of_order;
 pub use guests::{guests_with_purchases, holders, owners, successor};
 pub use imported::{
-    FileTicket, ImportedBuyer, KnownTicket, TicketUse, barcode_of, count_of_file, files_of_show, imported_buyer,
-    imported_ticket, ticket_of_file, tickets_of_file,
+    FileTicket, ImportedBuyer, KnownTicket, LabelledSeat, TicketUse, barcode_of, count_of_file, files_of_show,
+    imported_buyer, imported_ticket, lacks_price, seats_labelled, ticket_of_file, tickets_of_file,
 };
 pub use links::{
     findable_orders, guests_to_find, has_asked_for_tickets, is_readdressed_after, linked_session,

@@ -9,19 +9,23 @@
 //! - Only the orders of an import with `notify` cause emails, and that needs a published show.
 //! - Since version 10, each new ticket records its file, and a ticket without a barcode can get one. It keeps its first
 //!   key too.
+//! - Since version 12, a ticket without a price can get one, unless it has a refund.
 //!
 //! Stories: "tickets that were sold elsewhere are imported", "a later list voids imported tickets", "an import is
-//! undone".
+//! undone", "a later list adds a missing price".
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::issue_tickets::{check_published, check_seat, checked_buyer, complete, new_buyer, released};
-use crate::command::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, IssueFields, LateBarcode};
+use crate::command::{
+    Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, IssueFields, LateBarcode, LatePrice,
+};
 use crate::entities::{
     Holding, ImportFile, ImportKey, IssueMethod, Issued, OrderFields, Permission, RefundReason, Show,
 };
 use crate::entry::orders::locks::Pick;
 use crate::entry::{Caller, Decided, Entry, Stop};
+use crate::event::EventType;
 use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use crate::limits::{BULK_TICKETS_MAX, ORDER_TICKETS_MAX};
 use crate::money::PRICE_MINOR_MAX;
@@ -43,7 +47,8 @@ pub(crate) fn run<S: Write>(
     let permission = if import.voided.is_empty() { Permission::Issue } else { Permission::Refunds };
     let show = entry.permitted_show(caller, id, permission)?;
     let barcodes = tagged.barcodes.as_deref().unwrap_or_default();
-    let count = check_bounds(import, barcodes)?;
+    let prices = tagged.prices.as_deref().unwrap_or_default();
+    let count = check_bounds(import, barcodes, prices)?;
     check_show(entry, id, &show, import.notify)?;
     let mut voided = BTreeMap::new();
     for key in &import.voided {
@@ -57,6 +62,7 @@ pub(crate) fn run<S: Write>(
     entry.is_silent = true;
     voided.into_iter().try_for_each(|(ticket, order)| void(entry, ticket, order, staff))?;
     orders.iter_mut().try_for_each(|order| reserve_seats(entry, id, order))?;
+    prices.iter().try_for_each(|late| add_price(entry, id, late))?;
     let mut added = 0;
     for order in &orders {
         entry.is_silent = !import.notify || order.email.is_none();
@@ -68,10 +74,10 @@ pub(crate) fn run<S: Write>(
 }
 
 /// Checks the sizes and the prices, and that no key is repeated. Returns the number of tickets in the orders.
-fn check_bounds(import: &Import, barcodes: &[LateBarcode]) -> Result<usize, Refusal> {
+fn check_bounds(import: &Import, barcodes: &[LateBarcode], prices: &[LatePrice]) -> Result<usize, Refusal> {
     let tickets = || import.orders.iter().flat_map(|order| &order.tickets);
     let count = tickets().count();
-    if count + import.voided.len() + barcodes.len() > BULK_TICKETS_MAX {
+    if count + import.voided.len() + barcodes.len() + prices.len() > BULK_TICKETS_MAX {
         return Err(Refusal::TooManyTickets { max: BULK_TICKETS_MAX as u32 });
     }
     if import.orders.iter().any(|order| order.tickets.len() > ORDER_TICKETS_MAX) {
@@ -81,7 +87,8 @@ fn check_bounds(import: &Import, barcodes: &[LateBarcode]) -> Result<usize, Refu
     if keys.len() < count || import.orders.iter().any(|order| order.tickets.is_empty()) {
         return Err(Refusal::Invalid { field: Field::Tickets });
     }
-    if tickets().any(|ticket| ticket.price_minor > PRICE_MINOR_MAX) {
+    let mut amounts = tickets().map(|ticket| ticket.price_minor).chain(prices.iter().map(|late| late.price_minor));
+    if amounts.any(|minor| minor > PRICE_MINOR_MAX) {
         return Err(Refusal::Invalid { field: Field::Price });
     }
     Ok(count)
@@ -270,4 +277,23 @@ fn add_barcode<S: Write>(entry: &mut Entry<S>, show: ShowId, late: &LateBarcode)
     let (ticket, order) = (known.code.ticket, known.code.order);
     entry.state.insert(Table::ImportedTickets, &late.barcode.bytes(show), &(ticket, order))?;
     entry.state.insert(Table::Barcodes, &keys::pair(ticket.0, order.0), &digest)
+}
+
+/// Gives a ticket its price, if it [lacks one](query::lacks_price). No sum changes, because an imported order is in none.
+fn add_price<S: Write>(entry: &mut Entry<S>, show: ShowId, late: &LatePrice) -> Result<(), StoreError> {
+    let Some(known) = query::imported_ticket(entry.state, show, late.known)? else { return Ok(()) };
+    let (id, price_minor) = (known.code.order, late.price_minor);
+    let mut order = entry.order_required(id)?;
+    let Some((held, at)) = known.held.and_then(|held| Some((held, order.line_of(held)?))) else { return Ok(()) };
+    if price_minor == 0 || !query::lacks_price(entry.state, known)? {
+        return Ok(());
+    }
+    entry.update_order(id, &mut order, EventType::OrderUpdated, |order| {
+        order.lines[at as usize].price_minor = price_minor;
+        for old in order.tagged.exchanged.iter_mut().flatten().filter(|old| old.line == at) {
+            old.sale.price_minor = price_minor;
+        }
+    })?;
+    let mut ticket = entry.ticket_required(held)?;
+    entry.update_ticket(held, &mut ticket, Some(id), |ticket| ticket.set_price(price_minor))
 }

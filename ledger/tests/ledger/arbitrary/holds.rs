@@ -2,7 +2,7 @@
 
 use holdfast_ledger::command::{
     Command, Confirmation, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, IssueFields, IssueItem,
-    IssueStock, LateBarcode, NewLogo, StaffOrder,
+    IssueStock, LateBarcode, LatePrice, NewLogo, StaffOrder,
 };
 use holdfast_ledger::entities::{ImportFile, ImportKey, IssueMethod, Language, Picture};
 use holdfast_ledger::id::{CategoryId, Id, ShowId};
@@ -46,8 +46,9 @@ pub fn commands() -> BoxedStrategy<Command> {
     let extend = order().prop_map(|order| Command::ExtendHold { order, tagged: Default::default() });
     let file = || (0..2_u8).prop_map(|byte| ImportFile([byte; 16]));
     let late = (key(), key()).prop_map(|(known, barcode)| LateBarcode { known, barcode });
-    let fields =
-        (maybe(file()), weighted(0.2, vec(late, 0..2))).prop_map(|(file, barcodes)| ImportFields { file, barcodes });
+    let price = (key(), number()).prop_map(|(known, price_minor)| LatePrice { known, price_minor });
+    let fields = (maybe(file()), weighted(0.2, vec(late, 0..2)), weighted(0.2, vec(price, 0..2)))
+        .prop_map(|(file, barcodes, prices)| ImportFields { file, barcodes, prices });
     let import =
         (show(), import(), fields).prop_map(|(show, import, tagged)| Command::ImportOrders { show, import, tagged });
     let undo = (show(), file(), vec(key(), 0..3)).prop_map(|(show, file, keys)| Command::UndoImport {

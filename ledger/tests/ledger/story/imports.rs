@@ -2,14 +2,14 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `ann: import_orders s1 "17: 0001=t1@40 0002=c2" [void="0003"] [email=…] [notify=true] [file=monday] [late="_1=0001"]` | each argument is an order with its number; a ticket is a barcode or `_` and another key, a seat or a category, and perhaps a price |
+//! | `ann: import_orders s1 "17: 0001=t1@40 0002=c2" [void="0003"] [email=…] [notify=true] [file=monday] [late="_1=0001"] [prices="0001@40"]` | each argument is an order with its number; a ticket is a barcode or `_` and another key, a seat or a category, and perhaps a price |
 //! | `ann: undo_import s1 "0001 _1" file=monday`, `of_file s1 "monday"` | takes tickets of a file back; prints those that it has |
 //! | `ann: keep t1` | keeps a seat back, also a sold one |
 //! | `ann: own_logo [bytes=N]` | sets the organiser's logo, or removes it |
 //! | `barcode s1 "0001"`, `kept_sold s1`, `at_seat s1 "A 1"`, `own_logo_of ann` | prints the state |
 
 use holdfast_ledger::command::{
-    Command, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode, NewLogo,
+    Command, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode, LatePrice, NewLogo,
 };
 use holdfast_ledger::entities::{ImportFile, ImportKey, Picture};
 use holdfast_ledger::id::{CategoryId, Id, ShowId, TicketId, UserId};
@@ -44,6 +44,11 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             .map(|(known, barcode)| LateBarcode { known: key(show, known), barcode: key(show, barcode) })
     };
     let barcodes = arguments.take_key("late").map(|pairs| pairs.split_whitespace().filter_map(late).collect());
+    let price = |pair: &str| {
+        let (known, price) = pair.split_once('@')?;
+        Some(LatePrice { known: key(show, known), price_minor: price.parse::<u64>().ok()? * 100 })
+    };
+    let prices = arguments.take_key("prices").map(|pairs| pairs.split_whitespace().filter_map(price).collect());
     let voided = arguments.take_key("void").unwrap_or_default().split_whitespace();
     let voided = voided.map(|barcode| ImportKey::of_barcode(show, barcode)).collect();
     let email = arguments.take_key("email").map(String::from);
@@ -54,7 +59,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         let name = format!("Buyer {number}");
         import.orders.push(ImportedOrder { external_id: Some(number.into()), name, email: email.clone(), tickets });
     }
-    Ok(Command::ImportOrders { show, import: Box::new(import), tagged: ImportFields { file, barcodes } })
+    Ok(Command::ImportOrders { show, import: Box::new(import), tagged: ImportFields { file, barcodes, prices } })
 }
 
 fn file_called(name: &str) -> ImportFile {

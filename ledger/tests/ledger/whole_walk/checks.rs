@@ -94,7 +94,14 @@ impl History {
                 new.push(id);
             }
             if let Some(before) = before {
-                ensure!(order.total_minor() == before.total_minor(), "an order has lost its locked prices: {order:?}");
+                let mut prices =
+                    before.lines.iter().zip(&order.lines).map(|(old, new)| (old.price_minor, new.price_minor));
+                let is_completed = order.is_imported() && prices.all(|(old, new)| old == new || old == 0);
+                let has_total = order.total_minor() == before.total_minor();
+                ensure!(has_total || is_completed, "an order has lost its locked prices: {order:?}");
+                if !has_total {
+                    tally.meet("an imported ticket gets its price");
+                }
                 ensure!(
                     order.tagged.discounts == before.tagged.discounts,
                     "an order has lost its discounts: {order:?}"

@@ -79,6 +79,7 @@ const EXPECTED: &[&str] = &[
     "an expired hold is released",
     "an expired order is confirmed",
     "an import is undone",
+    "an imported ticket gets its price",
     "an unsold order gets a lost payment",
     "standing tickets are replaced",
 ];

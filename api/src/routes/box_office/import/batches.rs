@@ -56,10 +56,12 @@ pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: ImportFile) ->
         command: Command::ImportOrders { show, import: Box::new(import), tagged },
     };
     let barcodes = std::mem::take(&mut changes.barcodes);
-    let late = barcodes.chunks(BATCH_TICKETS).map(|some| ImportFields { file: None, barcodes: Some(some.to_vec()) });
+    let late = barcodes
+        .chunks(BATCH_TICKETS)
+        .map(|some| ImportFields { barcodes: Some(some.to_vec()), ..ImportFields::default() });
     let imports = imports(changes, notify)
         .into_iter()
-        .map(|import| batch(import, ImportFields { file: Some(file), barcodes: None }));
+        .map(|import| batch(import, ImportFields { file: Some(file), ..ImportFields::default() }));
     late.map(|tagged| batch(Import::default(), tagged)).chain(imports).collect()
 }
 

@@ -3,7 +3,7 @@
 use holdfast_ledger::command::Command::*;
 use holdfast_ledger::command::{
     Actor, Claims, Confirmation, Exchange, ExchangeStock, Import, ImportFields, ImportStock, ImportedOrder,
-    ImportedTicket, Issue, IssueFields, IssueItem, IssueStock, LateBarcode, StaffOrder,
+    ImportedTicket, Issue, IssueFields, IssueItem, IssueStock, LateBarcode, LatePrice, StaffOrder,
 };
 use holdfast_ledger::entities::{
     CancelReason, Holding, ImportFile, ImportKey, IssueMethod, Language, Order, OrderStatus, Show, ShowStatus, Ticket,
@@ -92,6 +92,13 @@ pub const HOLDS_AND_IMPORTS: Topic = Topic {
         }),
         step("Tick", 2, |w| jump(w, w.order(|it| it.is_hold() && it.status.holds_tickets())?.1.deadline_ms)),
         step("ImportOrders", 3, import),
+        step("ImportOrders", 2, |w| {
+            let show = ShowId(w.key(Table::ImportedTickets)?.first());
+            let late = |_| LatePrice { known: import_key(w, show), price_minor: 1_500 };
+            let tagged = ImportFields { prices: Some((0..12).map(late).collect()), ..ImportFields::default() };
+            let staff = w.staff(w.show_of(show)?.organiser?).filter(|_| w.has(Feature::LatePrices))?;
+            Some((staff, ImportOrders { show, import: Box::default(), tagged }))
+        }),
         step("UndoImport", 2, |w| {
             let (staff, show, _) = w.own_show(|_| true)?;
             let keys = (0..8).map(|_| import_key(w, show)).collect();
@@ -218,7 +225,9 @@ fn import(w: &World) -> Sent {
     let orders = vec![ImportedOrder { external_id: external_id(w).external_id, name, email, tickets }];
     let import = Box::new(Import { voided: Vec::from_iter(w.one_in(3).then(key)), orders, notify: w.one_in(2) });
     let barcodes = w.maybe(vec![LateBarcode { known: ImportKey::Line([w.any([1, 2]); 16]), barcode: key() }]);
-    let tagged =
-        if w.has(Feature::ImportFiles) { ImportFields { file: Some(import_file(w)), barcodes } } else { none() };
+    let late = |_| LatePrice { known: key(), price_minor: w.any([0, 1_500, 1_500]) };
+    let prices = w.has(Feature::LatePrices).then(|| (0..6).map(late).collect());
+    let file = Some(import_file(w));
+    let tagged = if w.has(Feature::ImportFiles) { ImportFields { file, barcodes, prices } } else { none() };
     Some((staff, ImportOrders { show, import, tagged }))
 }
