@@ -47,8 +47,10 @@ async fn only_the_session_of_a_permitted_owner_sets_the_account() {
     rejected(&show.send("PATCH", "", json!({"bankTransfer": {}})).await, 403, "bank_transfers_not_permitted", None);
 
     permit(&world, &owner, true).await;
-    let typo = json!({"holder": "Club", "iban": "DE89 3704 0044 0532 0130 01"});
-    rejected(&owner.client.put(ACCOUNT, typo).await, 400, "invalid", Some("iban"));
+    for typo in ["DE89 3704 0044 0532 0130 01", "DE89 03704 0044 0532 0130 00"] {
+        let account = json!({"holder": "Club", "iban": typo});
+        rejected(&owner.client.put(ACCOUNT, account).await, 400, "invalid", Some("iban"));
+    }
     rejected(&manager.client.put(ACCOUNT, account.clone()).await, 403, "role_too_low", None);
     owner.client.key(&["sell"]).await.put(ACCOUNT, account.clone()).await.is(403);
     owner.client.put(ACCOUNT, account).await.is(200);

@@ -8,6 +8,7 @@ use holdfast_ledger::entities::{BankAccess, BankAccount, Permission};
 use holdfast_ledger::id::UserId;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
+use iban::{Iban, IbanLike, ParseIbanError};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -29,7 +30,7 @@ pub struct AccountBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     holder: Raw<'a>,
-    /// With or without spaces.
+    /// With or without spaces. It must have the form that its country prescribes, and be no QR-IBAN.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     iban: Raw<'a>,
@@ -49,8 +50,31 @@ fn bare_iban(typed: &str) -> String {
     iban.trim_prefix("IBAN").to_string()
 }
 
+/// Returns why no transfer can reach an IBAN whose check digits are right. They do not notice a zero that is added or
+/// dropped just behind them. The ledger checks only the digits, because it replays the accounts that it has accepted.
+fn country_fault(iban: &str) -> Option<&'static str> {
+    match iban.parse::<Iban>() {
+        Ok(iban) if is_qr_iban(&iban) => Some(
+            "This is a QR-IBAN, which does not take the references of this shop; enter the account's ordinary IBAN",
+        ),
+        Err(ParseIbanError::InvalidBban(_)) => {
+            Some("This IBAN does not have the length or form of its country; look for a missing or extra zero")
+        }
+        // Banks in countries such as Morocco issue IBANs that are not in the registry.
+        Err(ParseIbanError::UnknownCountry(iban)) if rust_iso3166::from_alpha2(iban.country_code()).is_none() => {
+            Some("This is no IBAN, because it does not begin with the code of a country")
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether an account takes only the QR references of Swiss QR-bills, and no creditor reference.
+fn is_qr_iban(iban: &Iban) -> bool {
+    matches!(iban.country_code(), "CH" | "LI") && ["30", "31"].iter().any(|bank| iban.bban().starts_with(bank))
+}
+
 impl AccountBody<'_> {
-    /// Returns the account after this change. The ledger checks it.
+    /// Returns the account after this change. The ledger checks it too.
     fn applied(&self, saved: Option<BankAccount>) -> Result<BankAccount, ApiError> {
         let mut account = saved.unwrap_or_default();
         let mut errors = FieldErrors::default();
@@ -63,6 +87,9 @@ impl AccountBody<'_> {
         merge(self.holder, "holder", &mut account.holder, tidy);
         merge(self.iban, "iban", &mut account.iban, bare_iban);
         merge(self.note, "note", &mut account.note, tidy);
+        if let Some(fault) = self.iban.and_then(|_| country_fault(&account.iban)) {
+            errors.add("iban", "invalid", fault);
+        }
         errors.settle(Some(account))
     }
 }
@@ -134,4 +161,33 @@ async fn propose(
     let command = Command::SetBankAccount { account: account.map(Box::new), tagged: Default::default() };
     let done = idempotency::once(app, caller, headers, command).await??;
     Ok(marked(respond(app.read_own(done.index, |state| state.bank_access(organiser)).await?), done.replayed))
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_ledger::check_digits::{check_digits, is_iban};
+
+    use super::*;
+
+    #[test]
+    fn an_iban_with_right_digits_must_follow_the_rules_of_its_country() {
+        for (country, account, fault) in [
+            ("PT", "000201231234567890154", None),
+            ("PT", "00201231234567890154", Some("length")),
+            ("CH", "000762011623852957", Some("length")),
+            ("CH", "29999123000889012", None),
+            ("CH", "30000123000889012", Some("QR-IBAN")),
+            ("LI", "31999123000889012", Some("QR-IBAN")),
+            ("CH", "32000123000889012", None),
+            ("DE", "300400440532013000", None),
+            ("MA", "011519000001205000534921", None),
+            ("RF", "539007547034", Some("no IBAN")),
+        ] {
+            let iban = format!("{country}{}{account}", check_digits(country, account).unwrap());
+            assert!(is_iban(&iban), "{iban}");
+            let found = country_fault(&iban);
+            assert_eq!(found.is_some(), fault.is_some(), "{iban}");
+            assert!(found.unwrap_or_default().contains(fault.unwrap_or_default()), "{iban}: {found:?}");
+        }
+    }
 }
