@@ -9,7 +9,7 @@ use holdfast_ledger::id::OrderId;
 use crate::order_number::{order_id, order_number};
 
 /// The lengths of a reference without `RF` and the check digits.
-const NUMBER_CHARS: std::ops::RangeInclusive<usize> = 6..=21;
+const NUMBER_CHARS: std::ops::RangeInclusive<usize> = 1..=21;
 
 /// Returns the reference of an order, without spaces.
 pub fn reference(order: OrderId) -> String {
@@ -25,19 +25,41 @@ pub fn in_groups(text: &str) -> String {
 
 /// Returns the orders whose references are in a line of a bank statement. Banks change the case, break the line anywhere,
 /// and add text without a space, so only the check digits show where a reference ends. The ids may be those of no order.
+///
+/// Payers miscount the leading zeros of the number, which the check digits do not notice. Such a reference must end with
+/// a word, and yields to an exact one that does, because every further reading has the right digits once in 97 times.
 pub fn orders_in(statement: &str) -> Vec<OrderId> {
-    let text: String =
-        statement.chars().filter(char::is_ascii_alphanumeric).map(|it| it.to_ascii_uppercase()).collect();
-    // People who retype a reference take a zero for a letter.
-    let text = text.replace('O', "0").replace(['I', 'L'], "1");
+    let mut text = String::new();
+    let mut word_ends = Vec::new();
+    for word in statement.split(|it: char| !it.is_ascii_alphanumeric()) {
+        // People who retype a reference take a zero for a letter.
+        text.push_str(&word.to_ascii_uppercase().replace('O', "0").replace(['I', 'L'], "1"));
+        word_ends.push(text.len());
+    }
     let mut orders = Vec::new();
     for (start, _) in text.match_indices("RF") {
-        for written in NUMBER_CHARS.rev().filter_map(|length| text.get(start..start + 4 + length)) {
-            let order = order_id(&written[4..].replace('U', "-")).and_then(|id| id.parse().ok());
-            orders.extend(order.filter(|order| reference(*order) == written && !orders.contains(order)));
+        let readings: Vec<(OrderId, &str)> = NUMBER_CHARS
+            .rev()
+            .filter_map(|length| text.get(start..start + 4 + length))
+            .filter_map(|written| Some((order_of(written)?, written)))
+            .collect();
+        let ends_word = |written: &str| word_ends.binary_search(&(start + written.len())).is_ok();
+        let has_exact = readings.iter().any(|(order, written)| reference(*order) == *written && ends_word(written));
+        for (order, written) in readings {
+            if (reference(order) == written || !has_exact && ends_word(written)) && !orders.contains(&order) {
+                orders.push(order);
+            }
         }
     }
     orders
+}
+
+/// Returns the order that has this reference, with any number of leading zeros.
+fn order_of(written: &str) -> Option<OrderId> {
+    let number = written[4..].trim_start_matches('0');
+    let order = order_id(&number.replace('U', "-"))?.parse().ok()?;
+    let exact = reference(order);
+    (exact[..4] == written[..4] && exact[4..].trim_start_matches('0') == number).then_some(order)
 }
 
 #[cfg(test)]
@@ -72,6 +94,21 @@ mod tests {
             assert_eq!(orders_in(&line), [order(0, 4)], "{line}");
         }
         assert_eq!(orders_in(&format!("{}, {whole}", reference(order(1, 0)))), [order(1, 0), order(0, 4)]);
+    }
+
+    #[test]
+    fn a_reference_is_found_with_any_number_of_leading_zeros() {
+        for line in ["RF29 F3K9 U4", "Credit RF290F3K9U4 A. Example", "RF29 0000 0000 0000 000F 3K9U 4"] {
+            assert_eq!(orders_in(line), [order(0, 4)], "{line}");
+        }
+    }
+
+    #[test]
+    fn no_part_of_an_exact_reference_is_read_as_one_that_lacks_zeros() {
+        for index in 32..2000 {
+            let order = OrderId(Id::mint(0, index, 0));
+            assert_eq!(orders_in(&in_groups(&reference(order))), [order], "{index}");
+        }
     }
 
     #[test]
