@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use holdfast_api::server::Limits;
 use holdfast_raft::node::{Node, ProblemKind};
-use tokio::sync::{oneshot, watch};
+use tokio::sync::watch;
 
 use super::backups::Backups;
 use super::public_listener::{PublicListener, not_ready};
@@ -29,14 +29,28 @@ pub async fn raise<'a>(
     if node.is_servable() {
         return Ok(());
     }
-    let (text, shown) = watch::channel("This node is starting.\n".to_string());
-    let (ends, ended) = oneshot::channel::<()>();
+    let (text, mut shown) = watch::channel(String::new());
     let mut public = public.shared().map_err(|error| Failure::cannot_start(format!("--http: {error}")))?;
     // Later connections wait in the kernel for the real routes.
     public.limits = Limits { linger: Duration::ZERO, stop_wait: STOP_WAIT, ..public.limits };
-    let notice = tokio::spawn(public.serve(not_ready(move || shown.borrow().clone()), async move { _ = ended.await }));
+    // So do those of a new ledger, which has no reason to give.
+    let notice = tokio::spawn(async move {
+        if shown.changed().await.is_ok() {
+            let mut open = shown.clone();
+            let ended = async move { while open.changed().await.is_ok() {} };
+            let _ = public.serve(not_ready(move || shown.borrow().clone()), ended).await;
+        }
+    });
+    let show = |cause: &str| {
+        text.send_replace(format!(
+            "The shop is being upgraded, so please come back later.\n{cause}. Its log has more.\n"
+        ));
+    };
     let back_up = || {
         let backups = backups();
+        if backups.is_some() && text.borrow().is_empty() {
+            show("This node makes a backup");
+        }
         async move {
             let Some(backups) = backups else { return Ok(()) };
             backups.back_up_now().await.map_err(|failure| format!("{failure}. {WITHOUT_BACKUP}"))
@@ -51,15 +65,12 @@ pub async fn raise<'a>(
         service_manager::ready(&message);
         // The details can name a store, or a show that is not published.
         let cause = message.split(": ").next().and_then(|it| it.split(". ").next()).unwrap_or_default();
-        text.send_replace(format!(
-            "The shop is being upgraded, so please come back later.\n{}. Its log has more.\n",
-            cause.trim_end_matches('.')
-        ));
+        show(cause.trim_end_matches('.'));
         node.report_problem(ProblemKind::NotServing, Some(message));
     };
     node.become_servable(back_up, waits).await;
     node.report_problem(ProblemKind::NotServing, None);
-    drop(ends);
+    drop(text);
     let _ = notice.await;
     Ok(())
 }

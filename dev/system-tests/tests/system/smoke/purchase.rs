@@ -26,7 +26,8 @@ async fn a_purchase_through_the_broker_is_charged_once_and_confirmed_by_email() 
     assert!(agrees && report["charges"] == 1 && report["captured"] == 1, "{report}");
 }
 
-/// Runs the commands as they are, apart from the port, against a new `holdfast dev`.
+/// Runs the commands as they are, apart from the port, against a new `holdfast dev`. They follow its first response
+/// at once, because a new shop gives none until it serves.
 #[test]
 fn the_readmes_commands_buy_a_ticket() {
     let readme = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../README.md")).expect("README.md");
@@ -34,7 +35,7 @@ fn the_readmes_commands_buy_a_ticket() {
     let [address] = free_addresses().expect("a port").map(|address| address.to_string());
     let script = format!(
         "holdfast dev --http {address} &\n\
-         until curl -fs http://{address}/livez; do sleep 0.2; done\n\
+         until curl -fs http://{address}/livez; do sleep 0.01; done\n\
          {}\
          curl -fs -b $cookies/buyer $api/orders/$order | grep '\"status\":\"complete\"'\n",
         commands.replace("127.0.0.1:3000", &address)
