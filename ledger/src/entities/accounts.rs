@@ -151,6 +151,14 @@ impl User {
         Feature::OrderLinks.enabled(version) && self.tagged.proved_by_request.is_none() && self.has_proved(session)
     }
 
+    /// Returns whether this user's session is valid. `row` is that session's.
+    pub fn accepts(&self, signed_in: &SignedIn, row: &Session, version: Version, now_ms: u64) -> bool {
+        self.in_good_standing()
+            && self.epoch == signed_in.epoch
+            && !self.has_outdated_proof(signed_in.session, version)
+            && now_ms < row.expires_ms
+    }
+
     pub fn linked(&self) -> &[UserId] {
         self.tagged.linked.as_deref().unwrap_or_default()
     }

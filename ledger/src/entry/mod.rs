@@ -305,17 +305,14 @@ impl<'a, S: Write> Entry<'a, S> {
 
     /// Checks that a user's account and session are valid, and that they signed in under the current epoch.
     pub fn check_signed_in(&mut self, signed_in: &SignedIn, workplace: Workplace) -> Result<Caller, Stop> {
-        let SignedIn { user: id, session, epoch } = *signed_in;
+        let SignedIn { user: id, session, .. } = *signed_in;
         self.reclaim_user(id)?;
         let user: User = self.user(id)?.ok_or(Refusal::NotSignedIn)?;
         if user.banned {
             return Err(Refusal::Banned.into());
         }
-        if user.erased || user.epoch != epoch || user.has_outdated_proof(session, self.state.meta.version) {
-            return Err(Refusal::NotSignedIn.into());
-        }
         let row: Option<Session> = self.state.row(Table::Sessions, &keys::pair(id.0, session.0))?;
-        if row.is_none_or(|row| self.now_ms() >= row.expires_ms) {
+        if !row.is_some_and(|row| user.accepts(signed_in, &row, self.state.meta.version, self.now_ms())) {
             return Err(Refusal::NotSignedIn.into());
         }
         Ok(Caller::User { id, session: Some(session), roles: user.roles, workplace })

@@ -256,10 +256,9 @@ fn accepted_sender<S: Read>(
         }
         _ => Workplace::Chosen,
     };
-    let Some(signed_in) = actor.signed_in().filter(|it| it.epoch == account.epoch) else { return Ok(None) };
+    let Some(signed_in) = actor.signed_in() else { return Ok(None) };
     let row = session(state, signed_in.user, signed_in.session)?;
-    let is_outdated = account.has_outdated_proof(signed_in.session, state.meta.version);
-    Ok(row.filter(|row| now_ms < row.expires_ms && !is_outdated).map(|_| (account, workplace)))
+    Ok(row.filter(|row| account.accepts(signed_in, row, state.meta.version, now_ms)).map(|_| (account, workplace)))
 }
 
 /// Returns whether a command's idempotency key would record this refusal, repeat an earlier outcome, or be rejected.

@@ -360,9 +360,7 @@ fn standing(state: &Ledger, signed_in: SignedIn) -> Result<SessionState, StoreEr
         return Ok(if arrived { SessionState::Over } else { SessionState::NotYetHere });
     };
     let user = query::user(state, signed_in.user)?;
-    let user = user.filter(|user| !user.has_outdated_proof(signed_in.session, state.meta().version));
-    let good = user.is_some_and(|user| !user.banned && !user.erased && user.epoch == signed_in.epoch)
-        && state.meta().now_ms < session.expires_ms;
+    let good = user.is_some_and(|user| user.accepts(&signed_in, &session, state.meta().version, state.meta().now_ms));
     Ok(if good { SessionState::Holds } else { SessionState::Over })
 }
 
