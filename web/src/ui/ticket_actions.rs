@@ -1,6 +1,5 @@
 //! What a holder can do with a ticket. `ticket_actions.html` shows it under the ticket's code, for a `ticket`.
 
-use holdfast_api::for_pages::obstacle_message;
 use holdfast_language::t;
 use holdfast_ledger::outcome::Obstacle;
 
@@ -27,7 +26,7 @@ const OBSTACLES: [Obstacle; 14] = [
 
 fn message(code: &str) -> String {
     match OBSTACLES.into_iter().find(|obstacle| obstacle.code() == code) {
-        Some(obstacle) => format!("{}.", translated(code, "", obstacle_message(obstacle)).trim_end_matches('.')),
+        Some(obstacle) => format!("{}.", translated(code, "", obstacle.message()).trim_end_matches('.')),
         None if code == Obstacle::Transferred.code() => t!("transfer-only-person-who-paid").into(),
         None => t!("transfer-cannot-be-passed-on").into(),
     }

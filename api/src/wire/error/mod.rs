@@ -12,21 +12,15 @@ use http::{HeaderValue, StatusCode, header};
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 
-mod answer_refusals;
-mod bank_refusals;
 pub mod code_groups;
-mod discount_refusals;
-mod organiser_refusals;
-mod price_refusals;
+mod invalid;
+mod members;
+mod messages;
+mod reasons;
 mod refusals;
-mod room_refusals;
-mod show_refusals;
-mod transfer_refusals;
 
-pub use bank_refusals::BankObstacleName;
-pub use price_refusals::PriceClosed;
+pub use reasons::{BankObstacleName, PriceClosed};
 pub use refusals::{field_error, payment_refused, refused};
-pub use transfer_refusals::obstacle_message;
 use utoipa::ToSchema;
 
 /// The `Retry-After` of a request that found no leader, in seconds.
