@@ -238,6 +238,8 @@ pub const CAPACITY_MAX: u32 = 1_000_000;
 pub const SHARING_CATEGORIES_MAX: usize = 20;
 /// The last day of a show that a category can name.
 pub const DAYS_MAX: u32 = 32;
+/// The number of days whose admissions a ticket keeps, which are the latest ones. It covers a pass for a whole year.
+pub const ADMISSIONS_PER_TICKET_MAX: usize = 400;
 /// The number of seats of one show.
 pub const SEATS_PER_SHOW_MAX: u32 = 200_000;
 /// The number of sections of one show.

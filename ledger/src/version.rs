@@ -325,6 +325,8 @@ features! {
     KeptNames = 12,
     /// A gate's link can be replaced, and then still uploads its scans.
     ReplacedGates = 12,
+    /// A ticket keeps its admission of each day, and a late upload finds a double entry on an earlier one.
+    AllAdmissions = 12,
     /// An order records every kind of email that the daily limit has withheld, and that its address was rejected.
     WithheldNews = 12,
     /// The link in an email about an order opens only that order. Sessions that older links have begun end.

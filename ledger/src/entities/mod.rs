@@ -68,7 +68,7 @@ pub use accounts::{
     Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SessionFields, SignedIn, UnpaidHolds, User,
     UserFields,
 };
-pub use admission::{Admission, Postponement};
+pub use admission::{Admission, AdmissionFields, DayAdmission, Postponement};
 pub use answers::{Answer, Answers, TICKED};
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
 pub use balance::{

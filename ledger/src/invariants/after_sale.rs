@@ -28,7 +28,7 @@ impl<S: Read> Scan<'_, S> {
         Ok(())
     }
 
-    /// Checks that an admitted ticket belongs to the order with which it was shown.
+    /// Checks that an admitted ticket belongs to the order with which it was shown, and that its days ascend.
     pub(super) fn check_admission(&mut self, key: &[u8], admission: &Admission) -> Result<(), StoreError> {
         let id = TicketId(self.id(Table::Admissions, key, 0)?);
         let ticket: Ticket = self.state.row_required(Table::Tickets, id.as_bytes())?;
@@ -36,6 +36,11 @@ impl<S: Read> Scan<'_, S> {
         self.holds(ticket.holding == (Holding::Sold { order: admission.order }) && in_the_past, || {
             format!("ticket {id} is {:?} and was admitted: {admission:?}", ticket.holding)
         });
+        if let Some(days) = &admission.tagged.days {
+            let ascends = days.is_sorted_by(|one, next| one.admitted_ms < next.admitted_ms);
+            let is_derived = Admission::of_days(admission.order, days.clone()).as_ref() == Some(admission);
+            self.holds(ascends && is_derived, || format!("the days of ticket {id} are out of order: {admission:?}"));
+        }
         Ok(())
     }
 }

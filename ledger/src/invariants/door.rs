@@ -27,7 +27,7 @@ impl<S: Read> Scan<'_, S> {
             return Ok(());
         }
         self.doors.doors.entry(key.door).or_default().admitted += u32::from(!ticket.is_add_on());
-        if let Some(gate) = self.state.row::<LastScan>(Table::LastScans, id.as_bytes())?.and_then(|scan| scan.gate) {
+        if let Some(gate) = self.state.admitting_gate(id)? {
             *self.doors.gates.entry((gate, key.door)).or_default() += 1;
         }
         Ok(())
@@ -60,11 +60,15 @@ impl<S: Read> Scan<'_, S> {
         self.index(Table::GatesByDoor, &[&gate.door.key()[..], key].concat(), &())
     }
 
-    /// Checks that an admitted ticket's last scan is the one that admitted it.
+    /// Checks that an admitted ticket's last scan is the one that admitted it, unless an undo has left other days.
     fn check_last_scan(&mut self, key: &[u8], scan: &LastScan) -> Result<(), StoreError> {
         let id = TicketId(self.id(Table::LastScans, key, 0)?);
         let admission: Option<Admission> = self.state.row(Table::Admissions, key)?;
-        let fits = admission.as_ref().is_none_or(|admission| admission.order == scan.order && !scan.is_undone);
+        let is_latest = |admission: &Admission| match admission.tagged.days.as_ref().and_then(|days| days.last()) {
+            Some(latest) => scan.is_undone || (latest.gate_id, latest.scan) == (scan.gate, scan.id),
+            None => !scan.is_undone,
+        };
+        let fits = admission.as_ref().is_none_or(|admission| admission.order == scan.order && is_latest(admission));
         self.holds(fits && scan.undos <= UNDOS_PER_TICKET_MAX, || {
             format!("ticket {id} has {admission:?} after {scan:?}")
         });

@@ -1,7 +1,7 @@
 //! Queries about requests for a refund, and about admissions. Before version 3 of the cluster there are none.
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use crate::entities::{Admission, Order, RefundRequest};
+use crate::entities::{Admission, DayAdmission, Order, RefundRequest};
 use crate::id::{OrderId, TicketId};
 use crate::state::State;
 use crate::storage::keys;
@@ -34,4 +34,9 @@ pub fn refund_requests_open<S: Read>(
 /// Returns the admission of a ticket's holder, if they were let in for its present date.
 pub fn admission<S: Read>(state: &State<S>, ticket: TicketId) -> Result<Option<Admission>, StoreError> {
     state.admission(ticket)
+}
+
+/// Returns a ticket's admissions on all days of its present date, the oldest first.
+pub fn admitted_days<S: Read>(state: &State<S>, ticket: TicketId) -> Result<Vec<DayAdmission>, StoreError> {
+    state.admitted_days(ticket, state.admission(ticket)?.as_ref())
 }

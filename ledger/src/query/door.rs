@@ -20,6 +20,8 @@ use crate::validity::{Code, Void};
 
 /// The number of words of a lookup that count.
 const LOOKUP_WORDS_MAX: usize = 8;
+/// The number of a holder's tickets among which a door looks for their add-ons.
+const HOLDINGS_READ_MAX: usize = 200;
 
 /// Returns the show of a door, or why the door does not exist.
 pub fn show_of_door<S: Read>(state: &State<S>, door: Door) -> Result<Result<Show, Refusal>, StoreError> {
@@ -117,6 +119,18 @@ pub fn guest_at_door<S: Read>(state: &State<S>, door: Door, id: TicketId) -> Res
         void,
         admission: productions::admission_at(state, id, state.meta().now_ms)?,
     }))
+}
+
+/// Returns the add-ons with valid codes among the first 200 tickets that a user holds at a door.
+pub fn add_ons_at_door<S: Read>(state: &State<S>, door: Door, holder: UserId) -> Result<Vec<DoorGuest>, StoreError> {
+    let prefix = [&door.key()[..], holder.as_bytes()].concat();
+    let mut add_ons = Vec::new();
+    for id in state.ids_under(Table::GuestLists, &prefix, HOLDINGS_READ_MAX)?.into_iter().map(TicketId) {
+        if ticket_required(state, id)?.is_add_on() {
+            add_ons.extend(guest_at_door(state, door, id)?.filter(|guest| guest.void.is_none()));
+        }
+    }
+    Ok(add_ons)
 }
 
 /// Returns a step of a door's sold tickets, by holder. Each word of `search` must be a part of the holder's address

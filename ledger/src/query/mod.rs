@@ -60,7 +60,7 @@ pub use accounts::{
     api_key, api_keys_of_user, bootstrap, is_remembered, personal, request, session, sessions_of_user, user,
     user_by_email,
 };
-pub use after_sale::{admission, refund_request, refund_requests_open};
+pub use after_sale::{admission, admitted_days, refund_request, refund_requests_open};
 pub use answers::{AnsweredSlot, TicketQuestions, answered_slots, answers_of};
 pub use availability::{
     Availability, DuplicateSeat, availability, availability_of_categories, duplicate_seats, lowest_price_from,
@@ -81,8 +81,8 @@ pub use contested::{early_refusal, refusal_of_newcomer, refusal_of_ticket};
 pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries, stranded_deliveries};
 pub use discounts::{KnownCode, code_text, discount, discount_codes, discounts, has_discounts, known_code};
 pub use door::{
-    DoorGuest, conflicts, door_counts, gate, gate_uploads, gates, gates_of_seller, guest_at_door, guests,
-    guests_for_gate, guests_of_order, show_of_door,
+    DoorGuest, add_ons_at_door, conflicts, door_counts, gate, gate_uploads, gates, gates_of_seller, guest_at_door,
+    guests, guests_for_gate, guests_of_order, show_of_door,
 };
 pub(crate) use edits::{CachedEntities, merged};
 pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};

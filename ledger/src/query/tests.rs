@@ -218,7 +218,7 @@ fn an_admission_names_its_order_time_and_gate() {
     market.ask(&Actor::System, Command::RaiseVersion { to: Feature::RefundRequests.since(), certificate: None });
     assert_eq!(admission(&market.state, ticket), Ok(None));
     market.ask(&seller, Command::AdmitTicket { ticket, order, gate: "North 2".into() });
-    let admitted = Admission { order, gate: "North 2".into(), admitted_ms: OPENING_MS };
+    let admitted = Admission { order, gate: "North 2".into(), admitted_ms: OPENING_MS, tagged: Default::default() };
     assert_eq!(admission(&market.state, ticket), Ok(Some(admitted)));
 }
 

@@ -111,7 +111,6 @@ macro_rules! with_tagged_fields {
 
 of_one_form!(
     (),
-    Admission,
     AuditRow,
     Bootstrap,
     Change,
@@ -209,7 +208,7 @@ as_shipped!(Deployment, Event, Meta, RefundRequest, Webhook);
 with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
 with_tagged_fields!(ApiKey, Branding, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 with_tagged_fields!(Customer, DiscountCode, Gate, IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
-with_tagged_fields!(Session: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
+with_tagged_fields!(Admission, Session: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 with_tagged_fields!(Ticket);

@@ -8,6 +8,7 @@
 //!   from before a postponement is ignored.
 //! - Since version 12, a replaced gate uploads too. Its holder chooses the times and may have been dismissed, so only a
 //!   scan from between the day before the show and the replacement uses a ticket up. Any other is a conflict.
+//! - Since version 12, a scan of an earlier day is recorded as well, or is a double entry on that day.
 //! - A repeated upload changes nothing and has the same reply.
 //!
 //! Stories: "offline scans report their conflicts", "an offline scan ends a listing", "a replaced gate uploads its

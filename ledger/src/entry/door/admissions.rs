@@ -4,7 +4,8 @@ use std::cmp::Ordering;
 
 use crate::command::Scanner;
 use crate::entities::{
-    Admission, Door, Gate, GateFields, Holding, LastScan, Permission, Principal, Show, Ticket, User,
+    Admission, AdmissionFields, DayAdmission, Door, Gate, GateFields, Holding, LastScan, Permission, Principal, Show,
+    Ticket, User,
 };
 use crate::entry::door::guest_lists::expected_at;
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
@@ -69,6 +70,14 @@ impl<S: Read> State<S> {
 pub(crate) fn check_gate(gate: &Gate, seller: &User) -> Result<(), Refusal> {
     let is_revoked = gate.revoked_ms.is_some() && gate.tagged.successor.is_none();
     if !is_revoked && seller.in_good_standing() { Ok(()) } else { Err(Refusal::GateRevoked) }
+}
+
+/// Rejects a scan because of the admission at this time and gate.
+fn second_entry(ticket: TicketId, admitted_ms: u64, gate: String) -> Decided {
+    if at_work(Bug::AdmitTwice) {
+        return Ok(Reply::Done);
+    }
+    Err(Refusal::AlreadyAdmitted { ticket, admitted_ms, gate }.into())
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -157,10 +166,25 @@ impl<S: Write> Entry<'_, S> {
         if !checkpoint.fields.takes(&ticket) {
             return Err(Refusal::OtherGate { ticket: id }.into());
         }
-        if let Some((earlier, show)) = admission.as_ref().zip(ticket.show).filter(|_| !ticket.is_add_on()) {
+        let keeps_days = self.has(Feature::AllAdmissions);
+        let mut days = self.state.admitted_days(id, admission.as_ref().filter(|_| keeps_days))?;
+        let this = DayAdmission { admitted_ms, gate: checkpoint.name.clone(), gate_id: checkpoint.gate, scan };
+        if let Some((latest, show)) = admission.as_ref().zip(ticket.show).filter(|_| !ticket.is_add_on()) {
             let show = self.show_required(show)?;
-            match show.day_at(admitted_ms).cmp(&show.day_at(earlier.admitted_ms)) {
+            let day = show.day_at(admitted_ms);
+            let on_that_day = latest.tagged.days.iter().flatten().find(|it| show.day_at(it.admitted_ms) == day);
+            match on_that_day {
+                Some(first) if first.is_by(checkpoint.gate, scan) => return unchanged(),
+                Some(first) => return second_entry(id, first.admitted_ms, first.gate.clone()),
+                None => {}
+            }
+            match day.cmp(&show.day_at(latest.admitted_ms)) {
                 // An offline scan of an earlier day has arrived late.
+                Ordering::Less if keeps_days => {
+                    days.push(this);
+                    self.replace_admitted_days((id, &ticket), code.order, days)?;
+                    return Ok(Reply::Done);
+                }
                 Ordering::Less => return unchanged(),
                 Ordering::Equal => {}
                 Ordering::Greater => {
@@ -170,13 +194,15 @@ impl<S: Write> Entry<'_, S> {
             }
         }
         if let Some(Admission { gate, admitted_ms, .. }) = admission {
-            if at_work(Bug::AdmitTwice) {
-                return Ok(Reply::Done);
-            }
-            return Err(Refusal::AlreadyAdmitted { ticket: id, admitted_ms, gate }.into());
+            return second_entry(id, admitted_ms, gate);
         }
         self.clear_earlier_admission(id, &ticket)?;
-        let admission = Admission { order: code.order, gate: checkpoint.name.clone(), admitted_ms };
+        let admission = if days.is_empty() {
+            Admission { order: code.order, gate: this.gate, admitted_ms, tagged: AdmissionFields::default() }
+        } else {
+            days.push(this);
+            Admission::of_days(code.order, days).expect("a day was added")
+        };
         self.state.insert(Table::Admissions, key, &admission)?;
         if !Feature::Gates.enabled(self.state.meta.version) {
             return Ok(Reply::Done);

@@ -3,9 +3,9 @@
 //! A guest list has ids only. A lookup reads each holder's address from their own row, so an erasure or a new address
 //! needs no work here.
 
-use crate::entities::{Door, DoorCounts, Gate, Holding, LastScan, Order, Ticket};
+use crate::entities::{Admission, Door, DoorCounts, Gate, Holding, Order, Ticket};
 use crate::entry::Entry;
-use crate::id::{OrderId, TicketId, UserId};
+use crate::id::{GateId, OrderId, TicketId, UserId};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError, Write};
@@ -37,6 +37,12 @@ impl<S: Read> State<S> {
         let Some((door, order)) = expected_at(ticket) else { return Ok(None) };
         let order: Order = self.row_required(Table::Orders, order.as_bytes())?;
         Ok(Some(GuestKey { door, holder: ticket.holder(&order), ticket: id }))
+    }
+
+    /// Returns the gate of a ticket's latest admission. `None` without one, or if an account scanned.
+    pub(crate) fn admitting_gate(&self, id: TicketId) -> Result<Option<GateId>, StoreError> {
+        let row: Option<Admission> = self.row(Table::Admissions, id.as_bytes())?;
+        Ok(self.admitted_days(id, row.as_ref())?.last().and_then(|latest| latest.gate_id))
     }
 
     pub(crate) fn door_counts(&self, door: Door) -> Result<DoorCounts, StoreError> {
@@ -76,7 +82,7 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    /// Adds `step` to the admissions of a door, and to those of the door's gate that last scanned the ticket. Only the
+    /// Adds `step` to the admissions of a door, and to those of the door's gate that last admitted the ticket. Only the
     /// gate counts an add-on.
     pub fn count_admission(
         &mut self,
@@ -88,8 +94,7 @@ impl<S: Write> Entry<'_, S> {
         if !ticket.is_add_on() {
             self.change_door(door, |counts| add(&mut counts.admitted))?;
         }
-        let scan: Option<LastScan> = self.state.row(Table::LastScans, id.as_bytes())?;
-        let Some(id) = scan.and_then(|scan| scan.gate) else { return Ok(()) };
+        let Some(id) = self.state.admitting_gate(id)? else { return Ok(()) };
         let mut gate: Gate = self.state.row_required(Table::Gates, id.as_bytes())?;
         // An edit can move an admitted loose ticket into another show.
         if gate.door != door {

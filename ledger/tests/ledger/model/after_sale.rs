@@ -221,7 +221,8 @@ impl Model {
         if let Some(Admission { admitted_ms, gate, .. }) = self.admissions.get(&id).cloned() {
             return Err(Refusal::AlreadyAdmitted { ticket: id, admitted_ms, gate });
         }
-        self.admissions.insert(id, Admission { order, gate: gate.into(), admitted_ms: self.now_ms });
+        let admission = Admission { order, gate: gate.into(), admitted_ms: self.now_ms, tagged: Default::default() };
+        self.admissions.insert(id, admission);
         Ok(Reply::Done)
     }
 }

@@ -360,7 +360,11 @@ impl Names {
         let told = if let Some(row) = row(Table::Tickets)? {
             let admission = store.get(Table::Admissions, id.as_bytes())?;
             let admission = admission.map(|row| Admission::read(&row)).transpose()?;
-            let admitted = admission.map(|row| format!("{}, gate {:?}", time(row.admitted_ms), row.gate));
+            let told = |admitted_ms, gate: &str| format!("{}, gate {gate:?}", time(admitted_ms));
+            let admitted = admission.map(|row| match row.tagged.days {
+                Some(days) => days.iter().map(|it| told(it.admitted_ms, &it.gate)).collect::<Vec<_>>().join(" and "),
+                None => told(row.admitted_ms, &row.gate),
+            });
             self.ticket(&Versioned::read(&row)?) + &optional(", admitted at", admitted)
         } else if let Some(row) = row(Table::Orders)? {
             let order = Order::read(&row)?;

@@ -1,6 +1,6 @@
 //! Checks the days of shows from their tickets, without the counters of their categories.
 
-use holdfast_ledger::entities::{Category, Holding, Show, Ticket, WaitingParty};
+use holdfast_ledger::entities::{Admission, Category, Holding, Show, Ticket, WaitingParty};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::tables::Table;
@@ -11,6 +11,9 @@ use super::world::World;
 
 /// Checks that no day exceeds its show's capacity, and that no waiting party fits once the sweep has nothing left to do.
 pub fn check(world: &World, tally: &mut Tally) -> Checked {
+    if world.count(Table::Admissions, |it: &Admission| it.tagged.days.is_some()) > 0 {
+        tally.meet("a ticket is admitted on several days");
+    }
     for (key, show) in world.rows::<Show>(Table::Shows) {
         let (id, Some(capacity)) = (ShowId(key.last()), show.capacity()) else { continue };
         let is_taken = |it: &Ticket| it.show == Some(id) && it.is_standing() && it.holding != Holding::Free;

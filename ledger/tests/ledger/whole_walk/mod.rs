@@ -75,6 +75,7 @@ const EXPECTED: &[&str] = &[
     "a hold is replaced",
     "a party waits for a shared capacity",
     "a sold order gets a lost payment",
+    "a ticket is admitted on several days",
     "a corrected customer is erased",
     "an expired hold is released",
     "an expired order is confirmed",

@@ -11,7 +11,7 @@ use holdfast_ledger::storage::tables::Table;
 
 use super::super::plan::{Sent, Topic, opening, step};
 use super::super::world::{HOUR_MS, World};
-use super::{none, only_if, shows};
+use super::{holders, none, only_if, shows};
 
 const CATEGORIES: [(&str, &[u32]); 4] = [("Saturday", &[2]), ("Weekend", &[2, 3]), ("Friday", &[1]), ("Workshop", &[])];
 
@@ -68,6 +68,8 @@ pub const FESTIVALS: Topic = Topic {
             let (category, _) = w.category(&festival(w)?.1, |it| is_standing(it) && it.stock.free < quantity)?;
             Some((w.account()?, JoinWaitingList { category, quantity }))
         }),
+        step("UploadScans", 2, holders::scans_of_several_days),
+        step("UndoAdmission", 2, holders::undo_of_a_day),
         step("CreateTaggedGate", 1, |w| {
             let (show, row) = festival(w)?;
             only_if(w.count(Table::Gates, |it: &Gate| it.tagged.categories.is_some()) < 2)?;

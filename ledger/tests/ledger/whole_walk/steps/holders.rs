@@ -2,13 +2,13 @@
 
 use holdfast_ledger::command::Command::*;
 use holdfast_ledger::command::{Actor, OfflineScan, Scanner};
-use holdfast_ledger::entities::{Gate, GateSecret, Offer, Ticket, Transfer, TransferStatus};
+use holdfast_ledger::entities::{Admission, Days, Gate, GateSecret, Offer, Ticket, Transfer, TransferStatus};
 use holdfast_ledger::id::{GateId, TicketId, TransferId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::validity::Code;
 
-use super::super::plan::{Topic, step};
+use super::super::plan::{Sent, Topic, step};
 use super::super::world::World;
 use super::accounts::begin_guest;
 use super::sale::{is_for_coming_show, order_seats};
@@ -96,6 +96,28 @@ pub const DOORS: Topic = Topic {
         }),
     ],
 };
+
+/// Uploads scans of a ticket on any days of its show, in any order. Now and then, the show's last day begins first.
+pub fn scans_of_several_days(w: &World) -> Sent {
+    let days = |ticket: &Ticket| Some(w.show_of(ticket.show?)?.day_spans(Days::ALL)).filter(|days| days.len() > 1);
+    let (ticket, row) = w.ticket(|it| it.bought_by().is_some() && days(it).is_some())?;
+    let days = days(&row)?;
+    if w.now_ms() < days[1].starts_ms {
+        only_if(w.one_in(3))?;
+        w.clock_ms.set(days.last()?.starts_ms);
+    }
+    let (staff, scanner, code) = scan(w, (ticket, row))?;
+    let on_any_day = |_| OfflineScan { id: w.below(3) as u64, code, scanned_ms: days[w.below(days.len())].starts_ms };
+    Some((staff, UploadScans { scanner, scans: (0..3).map(on_any_day).collect() }))
+}
+
+/// Undoes the latest or any other admission of a ticket that came on several days.
+pub fn undo_of_a_day(w: &World) -> Sent {
+    let (key, row) = w.pick(Table::Admissions, |it: &Admission| it.tagged.days.is_some())?;
+    let (ticket, day) = (TicketId(key.last()), w.below(row.tagged.days.as_ref()?.len()));
+    let (staff, scanner, _) = scan(w, (ticket, w.ticket_of(ticket)))?;
+    Some((staff, UndoAdmission { scanner, ticket, scan: row.tagged.days?[day].scan.filter(|_| w.one_in(2)) }))
+}
 
 fn sold(w: &World, fits: fn(&Ticket) -> bool) -> Option<(TicketId, Ticket)> {
     w.ticket(|it| it.bought_by().is_some() && !it.is_resold() && is_for_coming_show(w, it) && fits(it))
