@@ -6,6 +6,8 @@ use std::fmt;
 use holdfast_ledger::limits::TIME_MS_MAX;
 use jiff::SignedDuration;
 use jiff::civil::DateTime;
+use jiff::fmt::temporal::Pieces;
+use jiff::tz::Offset;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 /// Civil times reach the end of the year 9999, which the timestamps of `jiff` do not.
@@ -59,59 +61,16 @@ pub fn rfc3339(time_ms: u64) -> Rfc3339 {
     Rfc3339(text)
 }
 
-/// Parses an RFC 3339 time with any offset to milliseconds since the Unix epoch. Returns `None` for anything else, and
-/// for times before 1970 or past [`TIME_MS_MAX`]. Fractions below a millisecond are truncated.
+/// Parses an RFC 3339 time with any offset to milliseconds since the Unix epoch, and some related notations of ISO 8601.
+/// Returns `None` for anything else, and for times before 1970 or past [`TIME_MS_MAX`]. Fractions below a millisecond
+/// are truncated.
 pub fn parse_rfc3339(text: &str) -> Option<u64> {
-    let bytes = text.as_bytes();
-    if !text.is_ascii() || bytes.len() < 20 {
-        return None;
-    }
-    let separators = [(4, "-"), (7, "-"), (10, "Tt "), (13, ":"), (16, ":")];
-    if !separators.iter().all(|(at, allowed)| allowed.as_bytes().contains(&bytes[*at])) {
-        return None;
-    }
-    let (year, month, day) = (number(&text[0..4])?, number(&text[5..7])?, number(&text[8..10])?);
-    let (hour, minute, second) = (number(&text[11..13])?, number(&text[14..16])?, number(&text[17..19])?);
-    // A leap second counts as the second before it.
-    let second = if second == 60 { 59 } else { second };
-    let civil = DateTime::new(year as i16, month as i8, day as i8, hour as i8, minute as i8, second as i8, 0).ok()?;
-    let (milli, zone) = fraction(&text[19..])?;
-    let seconds = civil.duration_since(EPOCH).as_secs();
-    let ms = (seconds - offset_s(zone)?).checked_mul(1_000)?.checked_add(milli)?;
-    u64::try_from(ms).ok().filter(|ms| *ms <= TIME_MS_MAX)
-}
-
-fn number(digits: &str) -> Option<i64> {
-    digits.bytes().all(|byte| byte.is_ascii_digit()).then(|| digits.parse().ok()).flatten()
-}
-
-/// Returns the milliseconds of an optional `.fraction`, and the text after it.
-fn fraction(text: &str) -> Option<(i64, &str)> {
-    let Some(rest) = text.strip_prefix('.') else { return Some((0, text)) };
-    let length = rest.bytes().take_while(u8::is_ascii_digit).count();
-    if !(1..=9).contains(&length) {
-        return None;
-    }
-    let digits = length.min(3);
-    Some((number(&rest[..digits])? * 10_i64.pow(3 - digits as u32), &rest[length..]))
-}
-
-/// Converts `Z` or `±hh:mm` to seconds east of Greenwich.
-fn offset_s(zone: &str) -> Option<i64> {
-    if zone.eq_ignore_ascii_case("z") {
-        return Some(0);
-    }
-    let sign = match zone.as_bytes().first()? {
-        b'+' => 1,
-        b'-' => -1,
-        _ => return None,
-    };
-    let (hours, minutes) = zone[1..].split_once(':')?;
-    if hours.len() != 2 || minutes.len() != 2 {
-        return None;
-    }
-    let (hours, minutes) = (number(hours)?, number(minutes)?);
-    (hours < 24 && minutes < 60).then_some(sign * (hours * 3_600 + minutes * 60))
+    // ISO 8601 needs no seconds, and would read the end of `2030-06-01 19:00-22:00` as an offset.
+    let has_seconds = text.get(13..14) == Some(":") && text.get(16..17) == Some(":");
+    let pieces = Pieces::parse(text).ok().filter(|_| has_seconds)?;
+    let local = pieces.date().to_datetime(pieces.time()?);
+    let since_epoch = local.duration_since(EPOCH) - pieces.to_numeric_offset()?.duration_since(Offset::UTC);
+    u64::try_from(since_epoch.as_millis()).ok().filter(|ms| *ms <= TIME_MS_MAX)
 }
 
 #[cfg(test)]
@@ -143,6 +102,8 @@ mod tests {
             "2023-11-14T24:00:00Z",
             "2023-11-14T22:13:20",
             "2023-11-14T22:13:20+1:00",
+            "2023-11-14 19:00-22:00",
+            "2023-11-14 19-22:00",
             "2023-11-14T22:13:20.Z",
             "1969-12-31T23:59:59Z",
             "2023-11-14T22:13:20Zé",
