@@ -2,11 +2,13 @@
 //! origin may also use the cookie, so the list has no `*`. Browsers keep a third-party cookie only if it is partitioned.
 
 use axum::response::{IntoResponse, Response};
+use cookie::{CookieBuilder, SameSite};
 use http::header::Entry;
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 
 use crate::app::App;
+use crate::wire::cookies;
 
 /// Response headers that a script of a listed origin may read.
 const EXPOSED: &str = "ETag, Link, Location, Log-Index, Idempotency-Replayed, RateLimit, RateLimit-Policy, Retry-After, \
@@ -32,8 +34,8 @@ pub fn is_of_other_site(headers: &HeaderMap) -> bool {
 /// Lets a browser keep the cookies of a response to a page of another site. It keeps them apart from those of visitors
 /// who come here directly, and returns them to pages of that site only.
 pub fn keep_cookies(headers: &mut HeaderMap) {
-    let Entry::Occupied(mut cookies) = headers.entry(header::SET_COOKIE) else { return };
-    for cookie in cookies.iter_mut() {
+    let Entry::Occupied(mut set) = headers.entry(header::SET_COOKIE) else { return };
+    for cookie in set.iter_mut() {
         if let Some(kept) = partitioned(cookie) {
             *cookie = kept;
         }
@@ -42,8 +44,8 @@ pub fn keep_cookies(headers: &mut HeaderMap) {
 
 /// Returns a cookie of this service for pages of another site. Browsers accept it over HTTPS, and from localhost.
 fn partitioned(cookie: &HeaderValue) -> Option<HeaderValue> {
-    let (start, _) = cookie.to_str().ok()?.split_once("; SameSite=Lax")?;
-    HeaderValue::try_from(format!("{start}; SameSite=None; Secure; Partitioned")).ok()
+    let cookie = CookieBuilder::from(cookies::from_header(cookie)?);
+    cookies::to_header(cookie.same_site(SameSite::None).secure(true).partitioned(true))
 }
 
 /// Responds to a preflight request, with which a browser asks whether it may send the actual one.

@@ -17,7 +17,8 @@ use crate::app::App;
 use crate::app::once_a_minute::OnceAMinute;
 use crate::app::signing_key::base64url_encode;
 use crate::app::token::Purpose;
-use crate::extract::session::{self, Identity, cookies};
+use crate::extract::session::{self, Identity};
+use crate::wire::cookies;
 use crate::wire::error::ApiError;
 
 /// The name of a form's hidden field.
@@ -66,9 +67,8 @@ pub fn issue(app: &App, identity: &Identity, headers: &HeaderMap) -> FormToken {
     let is_new = known.is_none();
     let nonce = known.unwrap_or_else(|| base64url_encode(&rand::random::<[u8; NONCE_BYTES]>()));
     let set_cookie = is_new.then(|| {
-        let secure = if app.is_https() { "; Secure" } else { "" };
-        let cookie = format!("{}={nonce}; Path=/; HttpOnly; SameSite=Lax{secure}", cookie_name(app));
-        HeaderValue::try_from(cookie).expect("base64url is a header value")
+        let cookie = cookies::build(cookie_name(app), &nonce).secure(app.is_https());
+        cookies::to_header(cookie).expect("base64url is a header value")
     });
     let form = Form { nonce, sid: identity.caller().map(|caller| caller.signed_in.session) };
     FormToken { form, signed: OnceLock::new(), set_cookie }
@@ -155,8 +155,7 @@ fn host<'a>(headers: &'a HeaderMap, uri: &'a Uri) -> Option<&'a str> {
 
 /// Returns the random part of this browser's cookie, if it has a valid one.
 fn nonce<'a>(app: &App, headers: &'a HeaderMap) -> Option<&'a str> {
-    let name = cookie_name(app);
-    let (_, nonce) = cookies(headers).find(|(cookie, _)| *cookie == name)?;
+    let nonce = cookies::get(headers, cookie_name(app))?;
     let is_ours = nonce.len() == NONCE_CHARACTERS
         && nonce.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'));
     is_ours.then_some(nonce)

@@ -3,6 +3,7 @@
 pub mod cards;
 pub mod choices;
 pub mod colour;
+pub mod cookies;
 pub mod error;
 pub mod fields;
 pub mod headers;

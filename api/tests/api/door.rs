@@ -130,11 +130,11 @@ async fn a_listed_site_signs_in_by_a_cookie_of_its_own() {
     let mut shop = Client::anonymous(&url).with("origin", SHOP).with("sec-fetch-site", "cross-site");
     let signed_up = shop.post("/api/users/signup", credentials.clone()).await.is(201);
     let cookie = signed_up.header("set-cookie");
-    assert!(cookie.ends_with("; HttpOnly; SameSite=None; Secure; Partitioned"), "{cookie}");
+    assert!(cookie.ends_with("; HttpOnly; SameSite=None; Partitioned; Secure; Path=/"), "{cookie}");
     shop.post("/api/tickets", json!({"title": "x", "price": 1})).await.is(201);
     let signed_out = shop.post("/api/users/signout", json!({})).await.is(200);
-    assert!(signed_out.header("set-cookie").ends_with("; Partitioned"), "else the browser keeps the cookie");
+    assert!(signed_out.header("set-cookie").contains("; Partitioned"), "else the browser keeps the cookie");
     // A page of this site gets the usual one.
     let here = Client::anonymous(&url).post("/api/users/signin", credentials).await.is(200);
-    assert!(here.header("set-cookie").ends_with("; HttpOnly; SameSite=Lax"), "{here:?}");
+    assert!(here.header("set-cookie").ends_with("; HttpOnly; SameSite=Lax; Path=/"), "{here:?}");
 }

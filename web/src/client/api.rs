@@ -8,7 +8,7 @@ use axum::extract::Query;
 use bytes::Bytes;
 use holdfast_api::app::limits::Peer;
 use holdfast_api::app::visitor;
-use holdfast_api::for_pages::{LOG_INDEX, NEXT_CURSOR, ORGANISER_ID, REQUEST_ID, Tag, reads};
+use holdfast_api::for_pages::{LOG_INDEX, NEXT_CURSOR, ORGANISER_ID, REQUEST_ID, Tag, cookies, reads};
 use holdfast_ledger::id::UserId;
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
@@ -281,7 +281,7 @@ impl Api {
 
     /// Returns the value of a cookie that the visitor has sent.
     pub fn cookie(&self, name: &str) -> Option<&str> {
-        cookie(&self.carried, name)
+        cookies::get(&self.carried, name)
     }
 
     /// Returns the one of the shop's languages that the page is in; `None` for a page that is always English.
@@ -393,11 +393,6 @@ pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> Res
         response = read().await;
     }
     response
-}
-
-pub fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
-    let headers = headers.get_all(header::COOKIE).into_iter().filter_map(|value| value.to_str().ok());
-    headers.flat_map(|cookies| cookies.split(';')).find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
 }
 
 /// Encodes `text` as one segment of a path or one value of a query.

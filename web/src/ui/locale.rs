@@ -2,11 +2,11 @@
 //!
 //! An English page writes dates and numbers as the browser's first language does, and any other page as its own.
 
+use cookie::time::Duration;
 use holdfast_api::app::bounded_cache::BoundedCache;
+use holdfast_api::for_pages::cookies;
 use holdfast_language::{Locale, Numbers};
 use http::{HeaderMap, HeaderValue, header};
-
-use crate::client::api::cookie;
 
 /// The cookie with the language that a visitor has picked.
 const COOKIE: &str = "language";
@@ -53,7 +53,8 @@ pub fn choose<'a>(headers: &HeaderMap, offered: &'a [String], cache: &NumbersCac
     let exact = |wanted: &str| offered.iter().find(|tag| tag.eq_ignore_ascii_case(wanted));
     let similar = |wanted: &str| offered.iter().find(|tag| language_of(tag) == language_of(wanted));
     let by_browser = || accepted.iter().find_map(|wanted| exact(wanted).or_else(|| similar(wanted)));
-    let chosen = cookie(headers, COOKIE).and_then(exact).or_else(by_browser).or(offered.first()).map(String::as_str);
+    let chosen =
+        cookies::get(headers, COOKIE).and_then(exact).or_else(by_browser).or(offered.first()).map(String::as_str);
     let mut locale = Locale::of(chosen.unwrap_or("en"));
     let Some(first) = accepted.first() else { return (chosen, locale) };
     if locale.tag() == "en" {
@@ -104,5 +105,5 @@ pub fn picked(url: &str, offered: &[String]) -> Option<(String, HeaderValue)> {
     let pick = picks.last()?.strip_prefix(PARAMETER)?;
     let tag = offered.iter().find(|tag| *tag == pick)?;
     let page = if others.is_empty() { path.into() } else { format!("{path}?{}", others.join("&")) };
-    Some((page, format!("{COOKIE}={tag}; Path=/; Max-Age=31536000; HttpOnly; SameSite=Lax").try_into().ok()?))
+    Some((page, cookies::to_header(cookies::build(COOKIE, tag).max_age(Duration::days(365)))?))
 }

@@ -14,6 +14,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use axum::extract::FromRequestParts;
+use cookie::time::OffsetDateTime;
 use holdfast_ledger::command::{Actor, Service};
 use holdfast_ledger::entities::{ApiKey, ApiVersion, KeyHolder, Language, Principal, Scopes, SignedIn, Workplace};
 use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
@@ -29,6 +30,7 @@ use crate::app::route_rules::Need;
 use crate::app::service_token::is_service_token;
 use crate::app::token::{Purpose, Verified};
 use crate::app::{App, Ledger};
+use crate::wire::cookies;
 use crate::wire::error::ApiError;
 use crate::wire::headers::ORGANISER_ID;
 
@@ -370,9 +372,7 @@ fn token_of<'a>(app: &App, headers: &'a HeaderMap) -> Option<(&'a str, bool)> {
     if let Some(token) = bearer_token(headers) {
         return Some((token, false));
     }
-    let (ours, _) = cookie_shape(app);
-    let (_, token) = cookies(headers).find(|(name, _)| *name == ours)?;
-    Some((token, true))
+    Some((cookies::get(headers, cookie_name(app))?, true))
 }
 
 /// Returns the token in `Authorization: Bearer`. Other schemes are meant for a proxy in front of this server, and are
@@ -383,28 +383,22 @@ pub fn bearer_token(headers: &HeaderMap) -> Option<&str> {
     parts.find(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer")).map(|(_, token)| token.trim())
 }
 
-/// Returns the cookies of a request, as name and value.
-pub fn cookies(headers: &HeaderMap) -> impl Iterator<Item = (&str, &str)> {
-    let lines = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
-    lines.flat_map(|line| line.split(';')).filter_map(|pair| pair.trim().split_once('='))
-}
-
 fn is_session_cookie(name: &str) -> bool {
     name == COOKIE || name == COOKIE_HTTPS
 }
 
 /// Returns whether a response sets or clears the session's cookie.
 pub fn is_set_in(headers: &HeaderMap) -> bool {
-    let set = headers.get_all(header::SET_COOKIE).iter().filter_map(|value| value.to_str().ok());
-    set.filter_map(|cookie| cookie.split_once('=')).any(|(name, _)| is_session_cookie(name))
+    let mut set = headers.get_all(header::SET_COOKIE).iter().filter_map(cookies::from_header);
+    set.any(|cookie| is_session_cookie(cookie.name()))
 }
 
 /// Replaces the cookie of a request by a fresh one, for the handlers that follow.
 pub fn replace_cookie(headers: &mut HeaderMap, set_cookie: &HeaderValue) {
-    let fresh = set_cookie.to_str().ok().and_then(|cookie| cookie.split(';').next()).unwrap_or_default();
-    let others = cookies(headers).filter(|(name, _)| !is_session_cookie(name));
-    let line = others.fold(fresh.to_string(), |line, (name, value)| format!("{line}; {name}={value}"));
-    if let Ok(line) = HeaderValue::try_from(line) {
+    let others = cookies::all(headers).filter(|cookie| !is_session_cookie(cookie.name()));
+    let all = cookies::from_header(set_cookie).into_iter().chain(others);
+    let pairs: Vec<String> = all.map(|cookie| cookie.stripped().to_string()).collect();
+    if let Ok(line) = HeaderValue::try_from(pairs.join("; ")) {
         headers.insert(header::COOKIE, line);
     }
 }
@@ -417,25 +411,19 @@ pub fn token(app: &App, signed_in: SignedIn) -> String {
 /// Returns a `Set-Cookie` with a fresh token for the session.
 pub fn cookie(app: &App, signed_in: SignedIn) -> HeaderValue {
     let token = token(app, signed_in);
-    let (name, secure) = cookie_shape(app);
-    HeaderValue::try_from(format!("{name}={token}; Path=/; HttpOnly; SameSite=Lax{secure}"))
-        .expect("a compact JWS is a header value")
+    let cookie = cookies::build(cookie_name(app), &token).secure(app.is_https());
+    cookies::to_header(cookie).expect("a compact JWS is a header value")
 }
 
 /// Returns a `Set-Cookie` that deletes the cookie.
 pub fn cookie_cleared(app: &App) -> HeaderValue {
-    let (name, secure) = cookie_shape(app);
-    let cookie = format!("{name}=; Path=/; Expires=Thu, 01 Jan 1970 00:00:00 GMT; HttpOnly; SameSite=Lax{secure}");
-    HeaderValue::try_from(cookie).expect("constants are a header value")
+    let cookie = cookies::build(cookie_name(app), "").secure(app.is_https()).expires(OffsetDateTime::UNIX_EPOCH);
+    cookies::to_header(cookie).expect("constants are a header value")
 }
 
 /// Returns the name of the session's cookie.
 pub fn cookie_name(app: &App) -> &'static str {
-    cookie_shape(app).0
-}
-
-fn cookie_shape(app: &App) -> (&'static str, &'static str) {
-    if app.is_https() { (COOKIE_HTTPS, "; Secure") } else { (COOKIE, "") }
+    if app.is_https() { COOKIE_HTTPS } else { COOKIE }
 }
 
 impl FromRequestParts<App> for Identity {

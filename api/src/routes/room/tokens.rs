@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
+use cookie::time::Duration;
 use data_encoding::HEXLOWER;
 use holdfast_ledger::entities::{RoomMode, RoomToken, TokenSpan};
 use holdfast_ledger::id::{ShowId, UserId};
@@ -18,6 +19,7 @@ use crate::app::token::Purpose;
 use crate::app::{App, Reading};
 use crate::extract::session::{self, Caller, Identity};
 use crate::extract::{Limited, PathText, idempotency, precondition};
+use crate::wire::cookies;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -154,7 +156,6 @@ pub async fn issue(
 
 /// Returns the cookie with which a browser keeps its token; `None` if the token is no header value.
 pub fn cookie(app: &App, show: impl std::fmt::Display, token: &str, until_opening_ms: u64) -> Option<HeaderValue> {
-    let ttl_s = until_opening_ms / 1_000 + COOKIE_TTL_S;
-    let (name, secure) = (cookie_name(app, show), if app.is_https() { "; Secure" } else { "" });
-    HeaderValue::try_from(format!("{name}={token}; Path=/; Max-Age={ttl_s}; HttpOnly; SameSite=Lax{secure}")).ok()
+    let lifetime = Duration::seconds((until_opening_ms / 1_000 + COOKIE_TTL_S) as i64);
+    cookies::to_header(cookies::build(&cookie_name(app, show), token).secure(app.is_https()).max_age(lifetime))
 }

@@ -5,6 +5,7 @@
 //! attacker's guesses do not lock the owner out. Such a client presents a session token of the account, even of an
 //! ended session, or the persistent cookie that browsers get at sign-in.
 
+use cookie::time::Duration;
 use holdfast_ledger::id::UserId;
 use http::{HeaderMap, HeaderValue, header};
 use serde::{Deserialize, Serialize};
@@ -12,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::app::App;
 use crate::app::token::Purpose;
 use crate::extract::session;
+use crate::wire::cookies;
 use crate::wire::error::ApiError;
 
 /// The lifetime of a known browser's cookie, in seconds.
@@ -45,8 +47,8 @@ impl AttemptOwner {
     ) -> Result<AttemptOwner, ApiError> {
         // Both are read whether or not there is an account, so that the response time reveals nothing.
         let of_session = session::token_owner(app, headers).await?;
-        let of_cookie = match session::cookies(headers).find(|(name, _)| *name == cookie_shape(app).0) {
-            Some((_, token)) => session::read_token::<KnownBrowser>(app, Purpose::Browser, token).await?,
+        let of_cookie = match cookies::get(headers, cookie_name(app)) {
+            Some(token) => session::read_token::<KnownBrowser>(app, Purpose::Browser, token).await?,
             None => None,
         };
         Ok(match account {
@@ -78,11 +80,10 @@ pub fn known_browser_cookie(app: &App, headers: &HeaderMap, user: UserId) -> Opt
     headers.get(header::USER_AGENT).filter(|agent| agent.as_bytes().starts_with(b"Mozilla/"))?;
     let now_s = app.now_s();
     let token = app.tokens.sign(Purpose::Browser, KnownBrowser { sub: user }, now_s, Some(now_s + KNOWN_BROWSER_S));
-    let (name, secure) = cookie_shape(app);
-    let cookie = format!("{name}={token}; Path=/; Max-Age={KNOWN_BROWSER_S}; HttpOnly; SameSite=Lax{secure}");
-    Some(HeaderValue::try_from(cookie).expect("a compact JWS is a header value"))
+    let cookie = cookies::build(cookie_name(app), &token).secure(app.is_https());
+    cookies::to_header(cookie.max_age(Duration::seconds(KNOWN_BROWSER_S as i64)))
 }
 
-fn cookie_shape(app: &App) -> (&'static str, &'static str) {
-    if app.is_https() { ("__Host-browser", "; Secure") } else { ("browser", "") }
+fn cookie_name(app: &App) -> &'static str {
+    if app.is_https() { "__Host-browser" } else { "browser" }
 }

@@ -9,8 +9,7 @@ use axum::extract::Path;
 use axum::response::Response;
 use data_encoding::HEXLOWER;
 use holdfast_api::app::signing_key::base64url_decode;
-use holdfast_api::for_pages::session::cookies;
-use holdfast_api::for_pages::{room_cookie, room_cookie_name};
+use holdfast_api::for_pages::{cookies, room_cookie, room_cookie_name};
 use holdfast_language::t;
 use holdfast_ledger::entities::RoomToken;
 use holdfast_ledger::limits::ROOM_TURN_MS;
@@ -110,8 +109,7 @@ fn receipt(token: &RoomToken) -> String {
 
 /// Returns the browser's token for this show.
 fn cookie<'a>(visit: &Visit, headers: &'a HeaderMap, show: &str) -> Option<&'a str> {
-    let wanted = room_cookie_name(&visit.pages.app, show);
-    cookies(headers).find(|(name, _)| *name == wanted).map(|(_, token)| token)
+    cookies::get(headers, &room_cookie_name(&visit.pages.app, show))
 }
 
 fn unverified(token: &str) -> Option<RoomToken> {

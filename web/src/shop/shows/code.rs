@@ -8,10 +8,12 @@
 use std::sync::Arc;
 
 use axum::extract::Query;
+use cookie::time::Duration;
+use holdfast_api::for_pages::cookies;
 use holdfast_api::model::prices::PriceClosed;
 use holdfast_language::t;
 use holdfast_ledger::entities::Permission;
-use http::{HeaderValue, StatusCode, Uri};
+use http::{StatusCode, Uri};
 use percent_encoding::percent_decode_str;
 
 use crate::client::api::{encoded, query, read_or_stale};
@@ -61,10 +63,9 @@ fn remember(visit: &Visit, show: &Show, code: &str) {
     if visit.api.cookie(COOKIE).unwrap_or_default() == value {
         return;
     }
-    let secure = if visit.pages.app.is_https() { "; Secure" } else { "" };
-    let age = if code.is_empty() { "; Max-Age=0" } else { "" };
-    let cookie = format!("{COOKIE}={value}; Path={}; HttpOnly; SameSite=Lax{secure}{age}", show.path());
-    visit.api.set_cookie(HeaderValue::try_from(cookie).expect("an encoded text is a header value"));
+    let cookie = cookies::build(COOKIE, &value).path(show.path()).secure(visit.pages.app.is_https());
+    let cookie = if code.is_empty() { cookie.max_age(Duration::ZERO) } else { cookie };
+    visit.api.set_cookie(cookies::to_header(cookie).expect("an encoded text is a header value"));
 }
 
 impl BuyersShow {
