@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use super::answers::ticket_names;
 use super::bookings::customer;
 use super::pages::{Cursor, List, Page, id_at_end, page, step};
+use super::sold_seats::TypedSeat;
 use super::tickets::ticket_required;
 use crate::email;
 use crate::entities::{Order, Personal};
@@ -277,22 +278,26 @@ pub fn orders_of_show<S: Read>(
 }
 
 /// Returns a step of all the shop's orders that a search finds, the newest first. A term fits as in a show's search, or
-/// begins a word of the order's customer, its external id, or the title or event of one of its tickets.
+/// begins a word of the order's customer, its external id, or the title or event of one of its tickets. The whole search
+/// may also be one of its seats.
 pub fn orders_by_words<S: Read>(
     state: &State<S>,
     search: &str,
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(OrderId, Order)>, StoreError> {
+    let seat = TypedSeat::new(search);
     let search = NameSearch::new(search);
     let list = List { table: Table::Orders, prefix: &[], order: Direction::Descending };
     step(state, &list, after, limit, |key| {
         let id = OrderId(id_at_end(list.table, key)?);
         let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
+        let mut has_seat = false;
         let names = || {
             let mut names = Vec::from_iter(order.tagged.external_id.clone());
             for line in &order.lines {
                 let ticket = ticket_required(state, line.ticket)?;
+                has_seat |= seat.is_sold_to(id, &ticket);
                 names.extend(ticket.details.event_name.into_iter().chain([ticket.title]));
             }
             names.sort_unstable();
@@ -303,7 +308,8 @@ pub fn orders_by_words<S: Read>(
             }
             Ok(names)
         };
-        Ok(search.fits(state, (id, &order), names)?.then_some((id, order)))
+        let has_words = search.fits(state, (id, &order), names)?;
+        Ok((has_words || has_seat).then_some((id, order)))
     })
 }
 

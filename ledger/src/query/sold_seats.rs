@@ -4,7 +4,7 @@ use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
 use crate::entities::{Holding, SectionNames, Ticket};
 use crate::id::{OrderId, ShowId, TicketId};
-use crate::identity::{digest, normalised};
+use crate::identity::{digest, labels, normalised};
 use crate::limits::LABEL_CHARS_MAX;
 use crate::state::State;
 use crate::storage::store::{Order as Direction, Read, StoreError};
@@ -31,6 +31,9 @@ pub fn kept_sold_seats<S: Read>(
 
 /// Returns the section, the row and the seat of each reading of `C12`, `Stalls C 12` or `row C, seat 12`.
 fn readings(typed: &str) -> Vec<[String; 3]> {
+    if typed.len() > 4 * LABEL_CHARS_MAX {
+        return Vec::new();
+    }
     let typed = normalised(typed);
     let words: Vec<&str> = typed.split([' ', ',', '/']).filter(|it| !it.is_empty() && !FILLERS.contains(it)).collect();
     let Some((last, before)) = words.split_last() else { return Vec::new() };
@@ -46,9 +49,29 @@ fn readings(typed: &str) -> Vec<[String; 3]> {
     readings
 }
 
+/// A search, read as a seat.
+pub(super) struct TypedSeat(Vec<[String; 3]>);
+
+impl TypedSeat {
+    pub fn new(typed: &str) -> TypedSeat {
+        TypedSeat(readings(typed))
+    }
+
+    /// Returns whether [`orders_at_seat`] finds an order by this ticket, which may also be a loose one.
+    pub fn is_sold_to(&self, id: OrderId, ticket: &Ticket) -> bool {
+        let [section, row, seat] = labels(&ticket.details);
+        let fits = |[part, typed_row, typed_seat]: &[String; 3]| {
+            normalised(seat) == normalised(typed_seat)
+                && normalised(row) == normalised(typed_row)
+                && normalised(section).contains(part.as_str())
+        };
+        matches!(ticket.holding, Holding::Sold { order } if order == id) && self.0.iter().any(fits)
+    }
+}
+
 /// Returns the orders that have bought a seat as staff type it. Its section may be shortened or left out.
 pub fn orders_at_seat<S: Read>(state: &State<S>, show: ShowId, typed: &str) -> Result<Vec<OrderId>, StoreError> {
-    let readings = if typed.len() <= 4 * LABEL_CHARS_MAX { readings(typed) } else { Vec::new() };
+    let readings = readings(typed);
     if readings.is_empty() {
         return Ok(Vec::new());
     }

@@ -132,6 +132,21 @@ fn a_name_with_signs_is_found_as_it_was_entered() {
 }
 
 #[test]
+fn the_shops_search_finds_a_seat_as_that_of_its_show_does() {
+    let mut shop = Shop::with_show(10, 10);
+    shop.sell(Command::AddSeats { show: shop.show, segments: vec![shop.segment(7, 1, None, None)] });
+    let item = IssueItem { stock: IssueStock::Best(Some(shop.seated)), price_name: None, price_seen: None };
+    let issue =
+        Issue { show: shop.show, items: vec![item], method: IssueMethod::Cash, name: "Ada".into(), email: None };
+    shop.sell(Command::IssueTickets(Box::new(issue)));
+    for (text, count) in [("7/1", 1), ("stall row 7, seat 01", 1), ("7/2", 0), ("Circle 7/1", 0)] {
+        let in_show = query::orders_at_seat(&shop.state, shop.show, text).unwrap();
+        let in_shop = query::orders_by_words(&shop.state, text, None, PAGE_ROWS).unwrap().rows;
+        assert_eq!([in_show.len(), in_shop.len()], [count; 2], "{text}");
+    }
+}
+
+#[test]
 fn the_pages_of_a_search_have_each_order_once() {
     let mut shop = Shop::with_show(10, 100);
     shop.issue_to_guests(0..100);
