@@ -43,8 +43,7 @@ struct QuestionsPage {
 
 impl QuestionsPage {
     async fn new(visit: &Visit, show: Show, sent: Option<&Form>) -> Result<QuestionsPage, PageError> {
-        let mut all_dates = AllDates::read(visit, &show, sent).await?;
-        all_dates.is_ticked |= sent.is_none();
+        let all_dates = AllDates::read(visit, &show, sent).await?;
         let (chrome, form_state) = (Chrome::new(visit, "sell"), saved_form(&show.questions, &Form::default()));
         let open = show.questions.is_empty().then_some(0);
         Ok(QuestionsPage { chrome, show, form_state, alert: String::new(), all_dates, open })
