@@ -347,6 +347,8 @@ features! {
     LastAdministrator = 12,
     /// An action on money or tickets can name what its caller saw.
     Expectations = 12,
+    /// The ledger merges an edit of a bank account, and one of a waiting room's cut-off alone.
+    AccountAndRoomEdits = 12,
     /// Staff confirm that returned money has come again, and an amount to return that is far above the total.
     CheckedBankMoney = 12,
     /// A resale ends its reseller's request for a refund.

@@ -51,7 +51,8 @@ pub struct PartQuery {
     /// buyer.
     part: Option<String>,
     /// Words, instead of `q` and `part`. Each must begin a word of a name in the order, of its external id, or of a
-    /// ticket's title or event, or be at least 3 characters of the buyer's email address. This reads every order.
+    /// ticket's title or event, or be at least 3 characters of the buyer's email address. They may also be a seat,
+    /// such as `C12` or `Stalls C 12`. This reads every order.
     words: Option<String>,
 }
 
@@ -331,6 +332,24 @@ pub async fn refuse_refund(
     let order = path_id(&id, "orderId")?;
     let (reason, expected) = ReasonBody::read(&body)?;
     let command = MoneyAction::RefuseRefund { order, reason }.expecting(expected);
+    act(&app, operator, &headers, order, command, StatusCode::OK).await
+}
+
+/// `POST /api/operator/orders/:orderId/resend`: emails the buyer the upcoming tickets of this order again. Requires
+/// cluster version 12.
+#[utoipa::path(
+    post, path = "/api/operator/orders/{id}/resend", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam),
+    responses((status = 200, description = "The order. The email is queued", body = OrderView))
+)]
+pub async fn resend(
+    State(app): State<App>,
+    operator: Operator,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let order = path_id(&id, "orderId")?;
+    let command = Command::ResendAnyOrder { order, tagged: Default::default() };
     act(&app, operator, &headers, order, command, StatusCode::OK).await
 }
 

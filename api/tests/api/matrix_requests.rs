@@ -21,7 +21,7 @@ const FORMS: &str = "after categoryId colour contactEmail corsOrigins country cu
     receipt returnUrl rows sampleBarcode seller since startsAt stripePublishableKey taxRate termsUrl text timeZone to token until url";
 /// Members that only some requests of a route need: those without an alternative, those of an account and not of a
 /// guest, and the first change of a profile or a bank account.
-const SOMETIMES_NEEDED: [(&str, &str); 13] = [
+const SOMETIMES_NEEDED: &[(&str, &str)] = &[
     ("/api/orders", "ticketId"),
     ("/api/organisers/me", "name"),
     ("/api/organisers/me/bank-account", "holder iban"),
@@ -31,6 +31,7 @@ const SOMETIMES_NEEDED: [(&str, &str); 13] = [
     ("/api/shows/{id}/issue/file", "text"),
     ("/api/shows/{id}/orders", "quantity"),
     ("/api/shows/{id}/plan", "text"),
+    ("/api/shows/{id}/room", "mode"),
     ("/api/shows/{id}/scans", "code"),
     ("/api/shows/{id}/waiting-list", "categoryId"),
     ("/api/users/me", "password"),

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{CategoryEdit, Command, TicketEdit};
 use crate::entities::{
-    Branding, BrandingChange, Days, Language, Profile, ProfileFields, RoomMode, RoomSecrets, Sellers, Webhook,
+    BankAccount, Branding, BrandingChange, Days, Language, Profile, ProfileFields, RoomMode, RoomSecrets, Sellers,
+    Webhook,
 };
 use crate::event_type::EventType;
 use crate::id::{CategoryId, ShowId, TicketId, UserId, WebhookId};
@@ -48,6 +49,13 @@ pub enum Edit {
         #[serde(skip)]
         bank_transfers: Option<bool>,
     },
+    /// The bank account of the organiser for whom the actor works, which it also creates. Since version 12.
+    BankAccount(BankAccountEdit),
+    /// The cut-off of an open waiting room for accounts. Since version 12.
+    RoomCutOff {
+        show: ShowId,
+        created_before_ms: Option<u64>,
+    },
 }
 
 tagged_fields! {
@@ -61,6 +69,14 @@ tagged_fields! {
 }
 
 impl Edit {
+    /// Returns the feature that has brought this kind of edit.
+    pub(crate) fn feature(&self) -> Feature {
+        match self {
+            Edit::BankAccount(_) | Edit::RoomCutOff { .. } => Feature::AccountAndRoomEdits,
+            _ => Feature::Edits,
+        }
+    }
+
     pub fn into_command(mut self) -> Command {
         let days = if let Edit::Category { edit, .. } = &mut self { edit.days.take() } else { None };
         let bank_transfers =
@@ -130,6 +146,25 @@ impl ProfileEdit {
             details: Box::new(details),
             tagged: ProfileFields { tax_note, language, says_online: None },
         }
+    }
+}
+
+/// An edit of a bank account.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BankAccountEdit {
+    pub holder: Option<String>,
+    pub iban: Option<String>,
+    pub note: Option<String>,
+}
+
+impl BankAccountEdit {
+    /// Returns the command that sets the account after this edit.
+    pub fn whole(&self, saved: Option<BankAccount>) -> Command {
+        let mut account = saved.unwrap_or_default();
+        merge(&mut account.holder, &self.holder);
+        merge(&mut account.iban, &self.iban);
+        merge(&mut account.note, &self.note);
+        Command::SetBankAccount { account: Some(Box::new(account)), tagged: Default::default() }
     }
 }
 

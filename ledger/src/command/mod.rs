@@ -47,7 +47,7 @@ pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedT
 pub use category_edit::{CategoryEdit, PriceEdit};
 pub use discounts::{CodeChange, DiscountChange, DiscountFields};
 pub use door::{OfflineScan, Scanner};
-pub use edits::{BrandingEdit, Dates, Edit, EditFields, ProfileEdit, RoomEdit, WebhookEdit};
+pub use edits::{BankAccountEdit, BrandingEdit, Dates, Edit, EditFields, ProfileEdit, RoomEdit, WebhookEdit};
 pub use expected::{Expected, MoneyAction};
 pub use payments::PaymentFields;
 pub use payouts::{
@@ -1366,6 +1366,11 @@ pub enum Command {
     Expecting {
         action: Box<MoneyAction>,
         expected: Expected,
+    },
+    /// Like `ResendOrder`, for any sold order. Replies `Done`. Actor: operator-admin or the system.
+    ResendAnyOrder {
+        order: OrderId,
+        tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

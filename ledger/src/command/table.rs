@@ -40,6 +40,8 @@ fn edited(edit: &Edited) -> Target {
         | Edited::Branding(_)
         | Edited::Webhook(_)
         | Edited::Room(_)
+        | Edited::RoomCutOff { .. }
+        | Edited::BankAccount(_)
         | Edited::ShowPolicy { .. }
         | Edited::Organiser { .. } => Target::Untagged,
     }
@@ -276,6 +278,9 @@ impl Command {
             ResendOrder { order, .. } => {
                 since(Feature::BoxOffice).audited_as(Action::ResendTickets, Subject::Order(*order))
             }
+            ResendAnyOrder { order, .. } => {
+                since(Feature::OrderLinks).changes(Target::Order(*order)).audited(Action::ResendTickets)
+            }
             CreateDate { .. } => since(Feature::Productions).begins(),
             ChangeShow { .. } => {
                 since(Feature::Productions).changes(Target::Checked).audited_by_reply(Action::MoveShow)
@@ -350,7 +355,7 @@ impl Command {
             }
             IssueOrHold { tagged, .. } | ConfirmHold { tagged, .. } => since_tagged(Feature::Holds, tagged),
             ReleaseHold { .. } => since(Feature::Holds).changes(Target::Checked),
-            Edit { edit, tagged } => since_tagged(Feature::Edits, tagged).changes(edited(edit)),
+            Edit { edit, tagged } => since_tagged(edit.feature(), tagged).changes(edited(edit)),
             PostponeOpenShow { show, .. } => {
                 since(Feature::OpenPostponements).audited_as(Action::MoveShow, Subject::Show(*show))
             }

@@ -4,15 +4,15 @@
 //! An edit has no rules of its own. It becomes the command that replaces the whole entity, with that command's actors,
 //! refusals and audit.
 //!
-//! Story: "concurrent edits all stay".
+//! Stories: "concurrent edits all stay", "edits of an account and a room all stay".
 
+use super::rooms::put_room::check_manager;
 use super::shows::create_show::own_show;
 use crate::command::{Command, Edit};
 use crate::entities::Permission;
 use crate::entry::{Caller, Entry, Stop, settle};
 use crate::query::{self, CachedEntities};
 use crate::storage::store::Write;
-use crate::version::Feature;
 
 /// Returns the command that takes the place of an edit, or `None` for any other command.
 pub(crate) fn merged<S: Write>(
@@ -20,7 +20,10 @@ pub(crate) fn merged<S: Write>(
     caller: &Caller,
     command: &Command,
 ) -> Result<Option<Command>, Stop> {
-    let (Command::Edit { edit, tagged }, true) = (command, entry.has(Feature::Edits)) else { return Ok(None) };
+    let Command::Edit { edit, tagged } = command else { return Ok(None) };
+    if !entry.has(edit.feature()) {
+        return Ok(None);
+    }
     let mut cached = CachedEntities::default();
     match &**edit {
         Edit::Category { show, category, .. } => {
@@ -38,6 +41,13 @@ pub(crate) fn merged<S: Write>(
         }
         Edit::NextPrice(ticket) => cached.ticket = entry.ticket_seen(*ticket)?,
         Edit::Room(edit) => cached.room = entry.cached.rooms.get(entry.state, *edit.show.as_bytes())?.map(|it| it.mode),
+        Edit::RoomCutOff { show, .. } => {
+            caller.operator().or_else(|_| caller.seller().map(drop))?;
+            // A stranger learns nothing of a draft's room.
+            if settle(check_manager(entry, caller, *show))?.unwrap_or(false) {
+                cached.room = entry.cached.rooms.get(entry.state, *show.as_bytes())?.map(|it| it.mode);
+            }
+        }
         _ => {}
     }
     Ok(Some(query::merged(entry.state, caller.principal().ok(), &edit.with_fields(tagged), cached)??))

@@ -352,6 +352,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             box_office::correct_buyer_email::run(entry, caller, (*show, *order), email)
         }
         Command::ResendOrder { show, order } => box_office::resend_order::run(entry, caller, (*show, *order)),
+        Command::ResendAnyOrder { order, .. } => box_office::resend_order::as_operator(entry, caller, *order),
         Command::SetShowPolicy(policy) => shows::set_show_policy::run(entry, caller, *policy),
         Command::SetSellerPolicy { policy, sellers } => {
             shows::set_show_policy::with_sellers(entry, caller, *policy, *sellers)

@@ -4,9 +4,9 @@ use super::branding::branding;
 use super::organisers::{profile, workplace};
 use super::shows::organiser;
 use crate::command::{Command, Edit, OrganiserFields, PricedCategory};
-use crate::entities::{Category, Principal, RoomMode, ShowPolicy, Ticket, Webhook};
+use crate::entities::{Category, Principal, RoomMode, RoomSecrets, ShowPolicy, Ticket, Webhook};
 use crate::money::Currency;
-use crate::outcome::Refusal;
+use crate::outcome::{Refusal, RoomRefusal};
 use crate::state::State;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
@@ -58,6 +58,20 @@ pub(crate) fn merged<S: Read>(
             saved.map(|saved| edit.whole(saved)).ok_or(Refusal::WebhookNotFound)
         }
         Edit::Room(edit) => Ok(edit.whole(cached.room)),
+        Edit::RoomCutOff { show, created_before_ms } => match cached.room {
+            Some(RoomMode::Account { .. }) => Ok(Command::PutRoom {
+                show: *show,
+                mode: RoomMode::Account { created_before_ms: *created_before_ms },
+                // The room keeps its own.
+                secrets: RoomSecrets { lottery: [0; 32], mailbox_key: [0; 16] },
+            }),
+            _ => Err(Refusal::Room(RoomRefusal::NotFound)),
+        },
+        Edit::BankAccount(edit) => {
+            let organiser = principal.map(|principal| workplace(state, principal)).transpose()?;
+            let access = organiser.map(|organiser| state.bank_access(organiser)).transpose()?;
+            Ok(edit.whole(access.and_then(|access| access.account)))
+        }
         Edit::ShowPolicy { approval_required, shows_per_organiser_max, sellers } => {
             let saved = state.meta.shows.policy;
             let policy = ShowPolicy {

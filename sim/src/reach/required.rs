@@ -26,7 +26,7 @@ const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket 
     ForgetLocks InviteStaff MessageBuyers NoteOperation OpenOrders PinApiKey PlaceSeats PreferLeaders PublishShow \
     PutOrganiserLogo PutOrganiserWebhook PutPicture PutProfile PutRoom PutTaggedProfile PutVenuePicture PutWebhook \
     RaiseLineage RaiseVersion RecordEmailRejected RecordEmailWithheld RecordLostAddress RecordNewsWithheld \
-    RecordPaymentsElsewhere \
+    RecordPaymentsElsewhere ResendAnyOrder \
     RecordProgress RecordProviderRate RecordTestEmail RefreshSession RegisterNodeKey RegisterServiceKey \
     RemoveOrganiserWebhook RemoveStaff RemoveWebhook ReplaceGate RequestReset RequestTestEmail RequestTickets \
     RequestVerification RequireApprovedSellers ResendOrder ResendTickets ResetPassword ResumeGuest RetireNodeKey \

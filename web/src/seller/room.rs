@@ -80,14 +80,34 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
 pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let shown = ManagePage::read(&visit, &id).await?;
     let edits = form.edits(&shown.form_state);
+    let lost_its_mode = edits.has(CUT_OFF) && edits.form.get("mode") != form.get("mode");
     let form = &edits.form;
     let cut_off_ms = time_field::read(form, CUT_OFF, shown.zone().as_ref(), shown.cut_off_ms());
     let sent = async {
-        let cut_off = cut_off_ms?.filter(|_| form.get("mode") == "account").and_then(moment::rfc3339);
-        edits.send(visit.api.put(route(&id), json!({ "mode": form.get("mode"), CUT_OFF: cut_off }))).await.map(drop)
+        let was_open = form.get("open") == "yes";
+        if was_open && !shown.show.waiting_room || lost_its_mode {
+            return Err(changed_meanwhile());
+        }
+        let (mode, cut_off) = (form.get("mode"), cut_off_ms?.and_then(moment::rfc3339));
+        let body = match (!was_open || edits.has("mode"), mode == "account" && edits.has(CUT_OFF)) {
+            (false, false) => return edits.check(),
+            (false, true) if visit.is_raised => json!({ CUT_OFF: cut_off }),
+            (_, true) => json!({ "mode": mode, CUT_OFF: cut_off }),
+            (true, false) => json!({ "mode": mode }),
+        };
+        edits.send(visit.api.put(route(&id), body)).await.map(drop)
     };
-    let sent = sent.await;
-    shown.finish(form, sent)
+    match sent.await {
+        Err(error) if error.code() == "room_not_found" => {
+            ManagePage::read(&visit, &id).await?.finish(form, Err(changed_meanwhile()))
+        }
+        sent => shown.finish(form, sent),
+    }
+}
+
+fn changed_meanwhile() -> PageError {
+    let message = "Nothing was saved, because the waiting room was closed meanwhile, or its mode has changed.";
+    PageError::conflict("room_changed", message)
 }
 
 /// `POST /sell/shows/{id}/room/close`

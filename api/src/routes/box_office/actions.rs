@@ -201,7 +201,8 @@ pub async fn correct_buyer_email(
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }
 
-/// `POST /api/shows/:id/orders/:orderId/resend`: emails the buyer their upcoming tickets again. For the show's staff.
+/// `POST /api/shows/:id/orders/:orderId/resend`: emails the buyer the upcoming tickets of this order again. For the
+/// show's staff.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/resend", tag = "box office", security(("session" = [])),
     params(IdempotencyParam),

@@ -3,16 +3,18 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{BankAccess, BankAccount, Permission};
+use holdfast_ledger::command::{BankAccountEdit, Command, Edit};
+use holdfast_ledger::entities::{BankAccess, Permission};
 use holdfast_ledger::id::UserId;
+use holdfast_ledger::storage::codec;
+use holdfast_ledger::version::is_raised;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use iban::{Iban, IbanLike, ParseIbanError};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use crate::app::{App, Reading};
+use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{acting, idempotency};
@@ -74,23 +76,23 @@ fn is_qr_iban(iban: &Iban) -> bool {
 }
 
 impl AccountBody<'_> {
-    /// Returns the account after this change. The ledger checks it too.
-    fn applied(&self, saved: Option<BankAccount>) -> Result<BankAccount, ApiError> {
-        let mut account = saved.unwrap_or_default();
+    /// Returns the fields that were sent. The ledger checks them too.
+    fn edit(&self) -> Result<BankAccountEdit, ApiError> {
         let mut errors = FieldErrors::default();
-        let mut merge = |raw: Raw<'_>, field, text: &mut String, clean: fn(&str) -> String| {
-            if raw.is_some() {
-                *text =
-                    clean(&errors.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default());
-            }
+        let mut read = |raw: Raw<'_>, field, clean: fn(&str) -> String| {
+            raw.map(|_| {
+                clean(&errors.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default())
+            })
         };
-        merge(self.holder, "holder", &mut account.holder, tidy);
-        merge(self.iban, "iban", &mut account.iban, bare_iban);
-        merge(self.note, "note", &mut account.note, tidy);
-        if let Some(fault) = self.iban.and_then(|_| country_fault(&account.iban)) {
+        let edit = BankAccountEdit {
+            holder: read(self.holder, "holder", tidy),
+            iban: read(self.iban, "iban", bare_iban),
+            note: read(self.note, "note", tidy),
+        };
+        if let Some(fault) = edit.iban.as_deref().and_then(country_fault) {
             errors.add("iban", "invalid", fault);
         }
-        errors.settle(Some(account))
+        errors.settle(Some(edit))
     }
 }
 
@@ -102,12 +104,6 @@ fn respond(seen: Reading<BankAccess>) -> Response {
     json(StatusCode::OK, &view, seen.index)
 }
 
-/// Returns the organiser for whom the caller works, and their account.
-async fn read(app: &App, caller: &Caller, permission: Permission) -> Result<(UserId, Reading<BankAccess>), ApiError> {
-    let organiser = acting::workplace(app, caller, permission, Consistency::Linearizable).await?;
-    Ok((organiser, app.read(Consistency::Stale, |state| state.bank_access(organiser)).await?))
-}
-
 /// `GET /api/organisers/me/bank-account`: returns the account for bank transfers of the organiser for whom the caller
 /// works, and whether they may use it.
 #[utoipa::path(
@@ -115,7 +111,8 @@ async fn read(app: &App, caller: &Caller, permission: Permission) -> Result<(Use
     responses((status = 200, description = "The account", body = OwnBankAccountView))
 )]
 pub async fn bank_account(State(app): State<App>, caller: Caller) -> Result<Response, ApiError> {
-    Ok(respond(read(&app, &caller, Permission::View).await?.1))
+    let organiser = acting::workplace(&app, &caller, Permission::View, Consistency::Linearizable).await?;
+    Ok(respond(app.read(Consistency::Stale, |state| state.bank_access(organiser)).await?))
 }
 
 /// `PUT /api/organisers/me/bank-account`: sets or corrects that account, and emails its owner. Orders that wait for a
@@ -132,8 +129,16 @@ pub async fn set_bank_account(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let sent = body.parse_known::<AccountBody>()?;
-    let (organiser, saved) = read(&app, &caller, Permission::Staff).await?;
-    propose(&app, (&caller, organiser), &headers, Some(sent.applied(saved.value.account)?)).await
+    let organiser = acting::workplace(&app, &caller, Permission::Staff, Consistency::Linearizable).await?;
+    let read = |state: &Ledger| Ok((state.bank_access(organiser)?.account, is_raised(state.meta().version)));
+    let (saved, ledger_merges) = app.read(Consistency::Stale, read).await?.value;
+    let edit = sent.edit()?;
+    // The key covers the whole account, so that a retry matches across a raise of the cluster's version.
+    let whole = edit.whole(saved);
+    let request = codec::encode(&whole);
+    let command = if ledger_merges { Edit::BankAccount(edit).into_command() } else { whole };
+    let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
+    respond_to_change(&app, organiser, &done).await
 }
 
 /// `DELETE /api/organisers/me/bank-account`: removes that account, so that nobody is asked to pay to it. Only for the
@@ -149,17 +154,12 @@ pub async fn remove_bank_account(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let organiser = acting::workplace(&app, &caller, Permission::Staff, Consistency::Linearizable).await?;
-    propose(&app, (&caller, organiser), &headers, None).await
+    let command = Command::SetBankAccount { account: None, tagged: Default::default() };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    respond_to_change(&app, organiser, &done).await
 }
 
-async fn propose(
-    app: &App,
-    (caller, organiser): (&Caller, UserId),
-    headers: &HeaderMap,
-    account: Option<BankAccount>,
-) -> Result<Response, ApiError> {
-    let command = Command::SetBankAccount { account: account.map(Box::new), tagged: Default::default() };
-    let done = idempotency::once(app, caller, headers, command).await??;
+async fn respond_to_change(app: &App, organiser: UserId, done: &Done) -> Result<Response, ApiError> {
     Ok(marked(respond(app.read_own(done.index, |state| state.bank_access(organiser)).await?), done.replayed))
 }
 

@@ -24,8 +24,9 @@ use crate::wire::shapes::{IdempotencyParam, Time};
 #[schema(as = NewRoom, example = json!({"mode": "anonymous"}))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RoomBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = ModeView)]
+    /// Omit it to change only `accountsCreatedBefore` of an open room in account mode. That requires cluster version 12.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<ModeView>)]
     mode: Raw<'a>,
     /// Only in account mode: later accounts get no token.
     #[serde(borrow, default, deserialize_with = "fields::given")]
@@ -36,6 +37,10 @@ pub(super) struct RoomBody<'a> {
 impl Members for RoomBody<'_> {}
 
 impl RoomBody<'_> {
+    fn is_cut_off_alone(&self) -> bool {
+        self.mode.is_none() && self.accounts_created_before.is_some()
+    }
+
     fn mode(&self) -> Result<RoomMode, ApiError> {
         let mut errors = FieldErrors::default();
         let created_before_ms =
@@ -43,7 +48,7 @@ impl RoomBody<'_> {
         let mode = match fields::text(self.mode).as_deref() {
             Some("anonymous") => Some(RoomMode::Anonymous),
             Some("account") => Some(RoomMode::Account { created_before_ms }),
-            _ => None,
+            _ => self.is_cut_off_alone().then_some(RoomMode::Account { created_before_ms }),
         };
         if mode == Some(RoomMode::Anonymous) && created_before_ms.is_some() {
             errors.add("accountsCreatedBefore", "ambiguous", "A cut-off for accounts needs the mode account");
@@ -80,8 +85,14 @@ pub async fn put(
     let sent = body.parse_known::<RoomBody>()?;
     let (mode, keeps_cut_off) = (sent.mode()?, sent.accounts_created_before.is_none());
     let secrets = RoomSecrets { lottery: rand::random(), mailbox_key: rand::random() };
-    let command = Edit::Room(RoomEdit { show, mode, keeps_cut_off, secrets }).into_command();
-    let done = idempotency::once_for(&app, &caller, &headers, &codec::encode(&("room", show, mode)), command).await??;
+    let edit = match mode {
+        RoomMode::Account { created_before_ms } if sent.is_cut_off_alone() => {
+            Edit::RoomCutOff { show, created_before_ms }
+        }
+        _ => Edit::Room(RoomEdit { show, mode, keeps_cut_off, secrets }),
+    };
+    let request = codec::encode(&("room", show, mode));
+    let done = idempotency::once_for(&app, &caller, &headers, &request, edit.into_command()).await??;
     Ok(marked(json(StatusCode::OK, &changed(&app, show, done.index).await?.view(), done.index), done.replayed))
 }
 

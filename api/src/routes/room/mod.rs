@@ -21,7 +21,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(status::show), Need::SellOrRead, Load::Exempt)
         .errors(&["room_not_found"])
         .route(routes!(manage::put), Need::Sell, Load::Exempt)
-        .errors(&["show_cancelled"])
+        .errors(&["room_not_found show_cancelled"])
         .route(routes!(manage::close), Need::Sell, Load::Exempt)
         .errors(&["room_not_found"])
         .route(routes!(tokens::issue), Need::Buy, Load::Begin)

@@ -50,7 +50,7 @@ pub(crate) fn close<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId)
 }
 
 /// Checks that the caller may manage the room of this organised show. Returns whether it is active.
-fn check_manager<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId) -> Result<bool, Stop> {
+pub(crate) fn check_manager<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId) -> Result<bool, Stop> {
     if caller.operator().is_err() {
         caller.seller()?;
         entry.permitted_show(caller, id, crate::entities::Permission::Shows)?;

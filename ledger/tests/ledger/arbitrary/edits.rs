@@ -1,8 +1,8 @@
 //! Generates edits of each kind.
 
 use holdfast_ledger::command::{
-    BrandingEdit, CategoryEdit, Command, Dates, DetailsEdit, Edit, PriceEdit, ProfileEdit, RoomEdit, TicketEdit,
-    TimingEdit, WebhookEdit,
+    BankAccountEdit, BrandingEdit, CategoryEdit, Command, Dates, DetailsEdit, Edit, PriceEdit, ProfileEdit, RoomEdit,
+    TicketEdit, TimingEdit, WebhookEdit,
 };
 use holdfast_ledger::entities::{Days, Language, RoomMode, RoomSecrets, Sellers, TaxRate, TicketFields};
 use holdfast_ledger::id::{CategoryId, Id, ShowId};
@@ -137,7 +137,16 @@ fn of_settings() -> BoxedStrategy<Edit> {
     .boxed()
 }
 
+fn of_accounts_and_rooms() -> BoxedStrategy<Edit> {
+    prop_oneof![
+        (maybe(name()), maybe(text()), field(text()))
+            .prop_map(|(holder, iban, note)| Edit::BankAccount(BankAccountEdit { holder, iban, note })),
+        (show(), maybe(number())).prop_map(|(show, created_before_ms)| Edit::RoomCutOff { show, created_before_ms }),
+    ]
+    .boxed()
+}
+
 pub fn commands() -> BoxedStrategy<Command> {
-    let others = prop_oneof![2 => of_tickets(), 1 => ticket().prop_map(Edit::NextPrice).boxed(), 4 => of_settings()];
+    let others = prop_oneof![2 => of_tickets(), 1 => ticket().prop_map(Edit::NextPrice).boxed(), 4 => of_settings(), 1 => of_accounts_and_rooms()];
     prop_oneof![1 => of_categories(), 4 => others.prop_map(command).boxed()].boxed()
 }

@@ -992,6 +992,7 @@ fn about_settings() -> BoxedStrategy<Command> {
             })
         }),
         order().prop_map(|order| Command::RecordEmailWithheld { order }),
+        order().prop_map(|order| Command::ResendAnyOrder { order, tagged: Default::default() }),
         (order(), user()).prop_map(|(order, user)| Command::RecordEmailRejected {
             order,
             user,

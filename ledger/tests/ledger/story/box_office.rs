@@ -10,7 +10,7 @@
 //! | `bob: buyer_name o1 "Bob Miller"` | the name in an order |
 //! | `ann: refund_order s1 o1 [t1 t2] [amount=10]`, `ann: repaid s1 o1`, `ann: relist_refunded s1 o1 t1` | refunds |
 //! | `ann: unpaid s1 o1`, `ann: withdraw_refunds s1 o1 "reason"` | claims that end without money |
-//! | `gus: order_email o1 "b@example.org"`, `ann: correct_buyer s1 o1 "b@example.org"`, `ann: resend_order s1 o1` | the buyer's email |
+//! | `gus: order_email o1 "b@example.org"`, `ann: correct_buyer s1 o1 "b@example.org"`, `ann: resend_order s1 o1`, `resend_any_order o1` | the buyer's email |
 //! | `find_orders s1 ["words"]`, `find_external s1 "id"`, `tills s1`, `repayments s1` | prints the state |
 
 use std::collections::BTreeMap;
@@ -44,9 +44,13 @@ pub const COMMANDS: &[&str] = &[
     "relist_refunded",
     "correct_buyer",
     "resend_order",
+    "resend_any_order",
 ];
 
 pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
+    if name == "resend_any_order" {
+        return Ok(Command::ResendAnyOrder { order: OrderId(subject(arguments, story)?), tagged: Default::default() });
+    }
     if name == "buyer_name" {
         return Ok(Command::SetBuyerName { order: OrderId(subject(arguments, story)?), name: text(arguments)? });
     }

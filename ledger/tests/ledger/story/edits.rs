@@ -8,14 +8,16 @@
 //! | `edit_brand [name=…] [grey=128]` | the branding |
 //! | `edit_webhook w1 [url=…] [type=…] [own=true]` | a webhook; `own` is an organiser's |
 //! | `ann: edit_room s1 [before="12:00:00"]` | a waiting room for accounts |
+//! | `ann: edit_cut_off s1 [before="12:00:00"]` | only the cut-off of such a room |
+//! | `ann: edit_account [holder=…] [iban=…]` | a bank account |
 //! | `edit_show_policy [approval=true] [shows=N]`, `edit_organiser ann [approved=true] [shows=N]` | who may organise |
-//! | `stored profile\|organiser\|keys ann`, `stored brand\|show_policy\|webhooks`, `stored room s1` | prints them |
+//! | `stored profile\|account\|organiser\|keys ann`, `stored brand\|show_policy\|webhooks`, `stored room s1` | prints them |
 
 use std::str::FromStr;
 
 use holdfast_ledger::command::{
-    BrandingEdit, CategoryEdit, Command, Dates, DetailsEdit, Edit, PriceEdit, ProfileEdit, RoomEdit, TicketEdit,
-    TimingEdit, WebhookEdit,
+    BankAccountEdit, BrandingEdit, CategoryEdit, Command, Dates, DetailsEdit, Edit, PriceEdit, ProfileEdit, RoomEdit,
+    TicketEdit, TimingEdit, WebhookEdit,
 };
 use holdfast_ledger::entities::{RoomMode, RoomSecrets};
 use holdfast_ledger::event::EventType;
@@ -36,6 +38,8 @@ pub const COMMANDS: &[&str] = &[
     "edit_brand",
     "edit_webhook",
     "edit_room",
+    "edit_cut_off",
+    "edit_account",
     "edit_show_policy",
     "edit_organiser",
 ];
@@ -91,6 +95,15 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 secrets: RoomSecrets { lottery: [1; 32], mailbox_key: [2; 16] },
             })
         }
+        "edit_cut_off" => Edit::RoomCutOff {
+            show: ShowId(subject(arguments, story)?),
+            created_before_ms: arguments.take_key("before").map(clock).transpose()?.map(|ms| DAY_MS + ms),
+        },
+        "edit_account" => Edit::BankAccount(BankAccountEdit {
+            holder: value(arguments, "holder")?,
+            iban: value(arguments, "iban")?,
+            note: None,
+        }),
         "edit_show_policy" => Edit::ShowPolicy {
             approval_required: value(arguments, "approval")?,
             shows_per_organiser_max: value(arguments, "shows")?,
@@ -166,6 +179,10 @@ impl<S: Write> Story<S> {
                 let profile = query::profile(state, UserId(subject(arguments, self)?))?.ok_or("no profile")?;
                 let tax_note = optional(", tax note", profile.tagged.tax_note);
                 format!("{:?}, terms {:?}{tax_note}", profile.details.name, profile.details.terms_url)
+            }
+            "account" => {
+                let account = state.bank_access(UserId(subject(arguments, self)?))?.account.ok_or("no account")?;
+                format!("{:?}, {}", account.holder, account.iban)
             }
             "organiser" => format!("{:?}", query::organiser(state, UserId(subject(arguments, self)?))?),
             "keys" => {

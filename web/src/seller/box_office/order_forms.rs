@@ -1,4 +1,4 @@
-//! The forms of an order's page that staff have. Operators have those that refund, at their own address.
+//! The forms of an order's page that staff have. Operators have those that refund or send the tickets, at their own address.
 
 use axum::extract::Path;
 use axum::response::Response;
@@ -23,6 +23,7 @@ pub fn routes() -> PageRoutes {
             .form(page, "/refund-amount", Load::Exempt, refund_amount)
             .form(page, "/grant-refund", Load::Exempt, grant_request)
             .form(page, "/refuse-refund", Load::Exempt, refuse_request)
+            .form(page, "/resend", Load::Exempt, resend)
     };
     [FOR_STAFF, FOR_OPERATORS]
         .into_iter()
@@ -33,7 +34,6 @@ pub fn routes() -> PageRoutes {
         .form(FOR_STAFF, "/withdraw-refunds", Load::Exempt, withdraw_refunds)
         .form(FOR_STAFF, "/email", Load::Exempt, correct_email)
         .form(FOR_STAFF, "/name", Load::Exempt, correct_name)
-        .form(FOR_STAFF, "/resend", Load::Exempt, resend)
 }
 
 pub(super) async fn read(visit: &Visit, at: &OrderPath) -> Result<Order, PageError> {

@@ -71,6 +71,15 @@ async fn the_role_decides_the_actions_at_both_addresses() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_operator_finds_an_order_by_its_seat_and_sends_it_again() {
+    let sale = Sale::paid().await;
+    let desk = sale.for_operators();
+    sale.operator.get("/operator/orders?q=A2").await.is(200).has(&desk);
+    let sent = sale.operator.submit(&desk, &format!("{desk}/resend"), &[]).await;
+    follow(&sale.operator, sent).await.has("The tickets are on their way").has("Last payment");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_refund_warns_of_a_ticket_that_went_to_a_friend_also_if_it_went_meanwhile() {
     let mut sale = Sale::paid().await;
     let (staff, desk) = (sale.for_staff(), sale.for_operators());

@@ -155,9 +155,10 @@ async fn tickets_are_found_by_their_address_and_sent_again_by_an_operator() {
     let (operator, report) = (Browser::operator().await, format!("/operator{order}"));
     let buyer =
         Client::operator().await.get(&format!("/api{report}")).await.body["userId"].as_str().unwrap().to_string();
-    let sent = operator.submit(&report, &format!("/operator/users/{buyer}/tickets"), &[]).await.is(303).location;
+    let account = format!("/operator/users/{buyer}");
+    let sent = operator.submit(&account, &format!("{account}/tickets"), &[]).await.is(303).location;
     operator.get(&sent).await.is(200).has("The tickets are on their way");
-    let erased = operator.submit(&sent, &format!("/operator/users/{buyer}/erase"), &[]).await.is(303).location;
+    let erased = operator.submit(&sent, &format!("{account}/erase"), &[]).await.is(303).location;
     operator.get(&erased).await.is(200).has_not(&email);
 }
 

@@ -196,3 +196,26 @@ async fn a_discounts_number_does_not_get_another_unit() {
     let back = WholeForm::of(&form.send(&seller, &[(&off, "15")]).await.is(409), &off);
     assert_eq!([back.value(&off), back.value(&unit)], ["15", "percent"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_bank_account_and_a_room_keep_changes_of_the_same_moment() {
+    let (seller, mut api) = Browser::with_client().await;
+    let rights = format!("/api/operator/users/{}/organiser", api.user_id().await);
+    Client::operator().await.put(&rights, json!({"bankTransfers": true})).await.is(200);
+    let path = "/api/organisers/me/bank-account";
+    api.put(path, json!({"holder": "Players", "iban": "DE02120300000000202051"})).await.is(200);
+    let form = seller.open("/sell/bank-account", "note").await;
+    let typed = [[("holder", "Players Ltd")], [("note", "Town Bank")]];
+    tokio::join!(form.send(&seller, &typed[0]), form.send(&seller, &typed[1]));
+    let saved = api.get(path).await.body;
+    assert_eq!([&saved["holder"], &saved["note"]], ["Players Ltd", "Town Bank"]);
+
+    let (mut show, _) = a_show(&api).await;
+    show.send("PUT", "/room", json!({"mode": "account"})).await.is(200);
+    let form = seller.open(&format!("/sell/shows/{}/room", show.id), "mode").await;
+    let typed = [[("mode", "anonymous")], [("accountsCreatedBefore", "2020-01-01T00:00")]];
+    tokio::join!(form.send(&seller, &typed[0]), form.send(&seller, &typed[1]));
+    assert_eq!(api.get(&show.path("/room")).await.body["mode"], "anonymous");
+    api.delete(&show.path("/room")).await.is(204);
+    form.send(&seller, &typed[0]).await.is(409).has("was closed");
+}

@@ -1,7 +1,9 @@
 //! Orders that are paid by bank transfer: in time, late, twice, with a wrong amount, or never.
 
 use holdfast_ledger::command::Command::*;
-use holdfast_ledger::command::{BankRequest, ChangeFields, Confirmation, IssueFields, OrganiserFields};
+use holdfast_ledger::command::{
+    self, BankAccountEdit, BankRequest, ChangeFields, Confirmation, IssueFields, OrganiserFields,
+};
 use holdfast_ledger::entities::{
     BankAccess, BankAccount, BankTerms, CancelReason, IssueMethod, Order, OrderStatus, Show,
 };
@@ -27,6 +29,11 @@ pub const BANK_TRANSFERS: Topic = Topic {
             0 => permit(w, organiser(w, |_| true)?, false),
             1 => set_account(w, organiser(w, |_| true)?),
             _ => set_terms(w, |_| true),
+        }),
+        step("Edit", 1, |w| {
+            let edit = BankAccountEdit { holder: Some(w.name()), ..none() };
+            let owner = w.staff(organiser(w, |it| it.account.is_some())?)?;
+            w.one_of(owner, [command::Edit::BankAccount(edit).into_command()])
         }),
         step("RequestBankTransfer", 16, |w| {
             let is_offered = |show| w.show_of(show).is_some_and(|it| it.bank_terms().is_some());

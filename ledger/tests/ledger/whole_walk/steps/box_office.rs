@@ -54,7 +54,10 @@ pub const BOX_OFFICE: Topic = Topic {
             let (staff, show, order, _) = at_counter(w, Order::is_sold)?;
             Some((staff, CorrectBuyerEmail { show, order, email: w.email() }))
         }),
-        step("ResendOrder", 1, |w| {
+        step("ResendOrder ResendAnyOrder", 1, |w| {
+            if w.one_in(2) {
+                return w.one_of(w.operator(), [ResendAnyOrder { order: w.order(Order::is_sold)?.0, tagged: none() }]);
+            }
             let (staff, show, order, _) = at_counter(w, Order::is_sold)?;
             Some((staff, ResendOrder { show, order }))
         }),

@@ -134,7 +134,8 @@ pub const ROOMS: Topic = Topic {
             let mode = w.any([RoomMode::Anonymous, RoomMode::Anonymous, RoomMode::Account { created_before_ms: None }]);
             let secrets = RoomSecrets { lottery: [1; 32], mailbox_key: [2; 16] };
             let edit = Box::new(command::Edit::Room(RoomEdit { show, mode, keeps_cut_off: true, secrets }));
-            w.one_of(staff, [PutRoom { show, mode, secrets }, Edit { edit, tagged: none() }])
+            let cut_off = command::Edit::RoomCutOff { show, created_before_ms: None }.into_command();
+            w.one_of(staff, [PutRoom { show, mode, secrets }, Edit { edit, tagged: none() }, cut_off])
         }),
         step("CloseRoom", 1, |w| Some((w.operator(), CloseRoom { show: room(w)?.0 }))),
         step("CountTokens", 1, |w| {
