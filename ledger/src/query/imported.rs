@@ -34,6 +34,21 @@ pub fn imported_ticket<S: Read>(
     Ok(Some(KnownTicket { code: Code { ticket, order: id, issue: 0 }, held }))
 }
 
+/// Returns the tickets that a show has imported, in the order of their digests. One that has got its barcode later
+/// comes twice.
+pub fn imported_tickets<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<KnownTicket>, StoreError> {
+    let list = List { table: Table::ImportedTickets, prefix: show.as_bytes(), order: Direction::Ascending };
+    page(state, &list, after, limit, |bytes| {
+        let key = ImportKey::at_end(bytes).ok_or_else(|| corrupt(list.table, bytes, "malformed key"))?;
+        imported_ticket(state, show, key)
+    })
+}
+
 /// Returns the digest of the barcode that stands for a code, if there is one.
 pub fn barcode_of<S: Read>(state: &State<S>, code: Code) -> Result<Option<Digest>, StoreError> {
     if code.issue > 0 { Ok(None) } else { state.row(Table::Barcodes, &keys::pair(code.ticket.0, code.order.0)) }

@@ -92,7 +92,7 @@ pub(crate) use guests::owners_of_order;
 pub use guests::{guests_with_purchases, holders, owners, successor};
 pub use imported::{
     FileTicket, ImportedBuyer, KnownTicket, LabelledSeat, TicketUse, barcode_of, count_of_file, files_of_show,
-    imported_buyer, imported_ticket, lacks_price, seats_labelled, ticket_of_file, tickets_of_file,
+    imported_buyer, imported_ticket, imported_tickets, lacks_price, seats_labelled, ticket_of_file, tickets_of_file,
 };
 pub use links::{
     findable_orders, guests_to_find, has_asked_for_tickets, is_readdressed_after, linked_session,
