@@ -12,7 +12,7 @@ use crate::outcome::{Obstacle, Refusal};
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::store::{Read, StoreError};
-use crate::version::Feature;
+use crate::version::{Feature, Version};
 
 /// What a ticket's code signs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,8 +118,15 @@ pub(crate) fn transfers_end_ms(ticket: &Ticket, show: Option<&Show>) -> u64 {
 }
 
 /// Checks that the show allows the resale of a ticket, or the purchase of a listing, at `now_ms`. Returns until when.
-pub(crate) fn resale_end_ms(ticket: &Ticket, show: Option<&Show>, now_ms: u64) -> Result<u64, Obstacle> {
-    let ends_ms = transfers_end_ms(ticket, show).min(sale_ends_ms(ticket));
+pub(crate) fn resale_end_ms(
+    ticket: &Ticket,
+    show: Option<&Show>,
+    now_ms: u64,
+    version: Version,
+) -> Result<u64, Obstacle> {
+    let days = ticket.tagged.days.filter(|_| Feature::DayResales.enabled(version));
+    let days_end_ms = show.zip(days).and_then(|(show, days)| show.day_spans(days).last()?.ends_ms);
+    let ends_ms = transfers_end_ms(ticket, show).min(sale_ends_ms(ticket)).min(days_end_ms.unwrap_or(u64::MAX));
     match show {
         Some(show) if show.is_cancelled() => Err(Obstacle::ShowCancelled),
         Some(show) if show.details.resale_forbidden => Err(Obstacle::ResaleForbidden),
@@ -232,7 +239,7 @@ impl Purchase {
         refundable_minor: u64,
     ) -> Result<ResaleTerms, Obstacle> {
         self.check_offer(user, now_ms)?;
-        let ends_ms = resale_end_ms(&self.ticket, self.show.as_ref(), now_ms)?;
+        let ends_ms = resale_end_ms(&self.ticket, self.show.as_ref(), now_ms, state.meta.version)?;
         if self.order.user != user {
             return Err(Obstacle::Transferred);
         }

@@ -353,6 +353,12 @@ features! {
     CheckedBankMoney = 12,
     /// A resale ends its reseller's request for a refund.
     ResoldRequests = 12,
+    /// The resale of a day ticket ends with its last day.
+    DayResales = 12,
+    /// An add-on has a limit for each buyer, and its sale can end before the show's.
+    AddOnRules = 12,
+    /// An exchange for another date takes add-ons along.
+    AddOnExchanges = 12,
     /// One order of the box office has named seats, and the best available of other categories.
     MixedIssues = 12,
     /// An order that was never paid leaves its till with its tickets.

@@ -105,7 +105,8 @@ fn held<S: Read>(
         }
         Some(Offer::Resale(id)) => {
             let row: Resale = state.row_required(Table::Resales, id.as_bytes())?;
-            let ends_ms = row.ends_ms.min(resale_end_ms(&sold.ticket, sold.show.as_ref(), now_ms).unwrap_or(now_ms));
+            let allowed_ms = resale_end_ms(&sold.ticket, sold.show.as_ref(), now_ms, state.meta.version);
+            let ends_ms = row.ends_ms.min(allowed_ms.unwrap_or(now_ms));
             resale = Some((Resale { ends_ms, ..row }, ticket_required(state, row.listing)?));
         }
         None => {}
@@ -202,7 +203,8 @@ pub fn resale_offers<S: Read>(
         let id = TicketId(id_at_end(list.table, key)?);
         let ticket = ticket_required(state, id)?;
         let seller: User = state.row_required(Table::Users, ticket.seller.as_bytes())?;
-        let is_on_sale = seller.in_good_standing() && resale_end_ms(&ticket, row.as_ref(), now_ms).is_ok();
+        let is_on_sale =
+            seller.in_good_standing() && resale_end_ms(&ticket, row.as_ref(), now_ms, state.meta.version).is_ok();
         Ok(is_on_sale.then_some((id, ticket)))
     })
 }

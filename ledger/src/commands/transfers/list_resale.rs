@@ -4,9 +4,10 @@
 //! - The price is at most what is left of the price paid, because it goes back as a refund of the payer's charge. That
 //!   charge must be captured, undisputed and younger than 180 days.
 //! - The ticket must be one that could be transferred, and its show must allow resale.
-//! - The old code is suspended until the listing is withdrawn or expires.
+//! - The old code is suspended until the listing is withdrawn or expires. Since version 12, that of a day ticket expires
+//!   with its last day.
 //!
-//! Stories: "a seat is resold", "a resale is rejected with its reason".
+//! Stories: "a seat is resold", "a resale is rejected with its reason", "a resale ends with its last day".
 
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;

@@ -97,7 +97,7 @@ impl<S: Write> Entry<'_, S> {
     /// Lets the resale of a loose ticket expire sooner, after an edit has brought the end of its sale forward.
     pub fn shorten_resale(&mut self, id: ResaleId, ticket: &Ticket) -> Result<(), StoreError> {
         let (resale, now_ms) = (self.resale_required(id)?, self.now_ms());
-        let ends_ms = resale_end_ms(ticket, None, now_ms).unwrap_or(now_ms);
+        let ends_ms = resale_end_ms(ticket, None, now_ms, self.state.meta.version).unwrap_or(now_ms);
         if !self.ends_listings() || resale.ending.is_some() || ends_ms >= resale.ends_ms {
             return Ok(());
         }

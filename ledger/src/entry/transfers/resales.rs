@@ -79,8 +79,8 @@ impl<S: Write> Entry<'_, S> {
         if self.is_reseller(user, of.resale)? {
             return Err(Refusal::OwnTicket { ticket: id }.into());
         }
-        let now_ms = self.now_ms();
-        match resale_end_ms(ticket, ticket.show.map(|show| self.show_required(show)).transpose()?, now_ms) {
+        let (now_ms, version) = (self.now_ms(), self.state.meta.version);
+        match resale_end_ms(ticket, ticket.show.map(|show| self.show_required(show)).transpose()?, now_ms, version) {
             Ok(_) => Ok(()),
             Err(Obstacle::Closed) => Err(Refusal::SaleEnded { ticket: id }.into()),
             Err(obstacle) => Err(Refusal::of_ticket(id, obstacle).into()),

@@ -2,7 +2,7 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `ann: create_show "Gala" [venue=…] [starts="20:00:00"] [sale_starts=…] [sale_ends=…] [refunds_end=…] [limit=N] [verified=true]` | a draft |
+//! | `ann: create_show "Gala" [venue=…] [starts="20:00:00"] [sale_starts=…] [sale_ends=…] [refunds_end=…] [transfers_end=…] [limit=N] [verified=true]` | a draft |
 //! | `ann: revise_show s1 [name=…] [resale=false] [version=N] …`, `ann: publish s1`, `ann: picture s1 [bytes=N]` | changes of a show |
 //! | `ann: move_show s1 [until=…] [message=…] …`, `ann: cancel_show s1 [message=…]`, `ann: message s1 "Hello"` | jobs |
 //! | `postpone s1 "200:00:00"` | an operator's later start for an open show |
@@ -157,6 +157,7 @@ pub fn details(mut show: ShowDetails, arguments: &mut Arguments) -> Fallible<Box
     show.sale_starts_ms = time("sale_starts")?.or(show.sale_starts_ms);
     show.sale_ends_ms = time("sale_ends")?.or(show.sale_ends_ms);
     show.refunds_end_ms = time("refunds_end")?.or(show.refunds_end_ms);
+    show.transfers_end_ms = time("transfers_end")?.or(show.transfers_end_ms);
     show.name = arguments.take_key("name").map_or(show.name, String::from);
     show.venue = arguments.take_key("venue").map_or(show.venue, String::from);
     show.city = arguments.take_key("city").map_or(show.city, String::from);
