@@ -3,9 +3,11 @@
 use holdfast_api::model::days::DaysView;
 use holdfast_api::model::tickets::TicketView;
 use holdfast_events::wire::types::TicketStatus;
+use holdfast_intake::display::kind_with_days;
 use holdfast_language::t;
 use serde::Deserialize;
 
+use super::days::days_label;
 use super::seat::{Seat, SeatExt};
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::when::{Moment, VenueTime};
@@ -110,7 +112,13 @@ impl Ticket {
     /// Like [`Ticket::short_name`], with what the title adds to the seat, such as `Child`.
     pub fn place_and_kind(&self) -> String {
         let kind = self.seat.kind_in(&self.title, &Default::default());
-        if self.place().is_empty() { self.title.clone() } else { super::in_one_line(&[self.place(), kind]) }
+        let admits = &self.seat.admits;
+        match self.place() {
+            place if place.is_empty() => {
+                kind_with_days(&self.title, &days_label(&admits.day_times), admits.is_add_on())
+            }
+            place => super::in_one_line(&[place, kind]),
+        }
     }
 
     /// Returns event and venue in one line, without parts that the title already contains. Empty if neither is given.
