@@ -157,7 +157,7 @@ pub(crate) fn choose_category(
     let currency = show.currency;
     let (over, preferred): (Vec<_>, Vec<_>) = preferred(&party.preference, categories)?
         .into_iter()
-        .partition(|(_, category)| show.is_after_days(category.days, access.now_ms()));
+        .partition(|(_, category)| show.has_stopped_selling(category, access.now_ms()));
     if preferred.is_empty() && !over.is_empty() {
         return Err(Refusal::NotOnSale { show: party.show, reason: Closed::Ended });
     }

@@ -650,6 +650,12 @@ pub enum Refusal {
     },
     /// The shop would be left without an administrator.
     LastAdministrator,
+    /// The order would exceed an add-on's limit for one buyer, who already has `held` of it.
+    AddOnLimit {
+        category: CategoryId,
+        max: u32,
+        held: u32,
+    },
 }
 
 impl From<Unavailable> for Refusal {

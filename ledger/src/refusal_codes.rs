@@ -215,6 +215,7 @@ refusal_codes! {
     NoAdjacentSeats { .. } => "no_adjacent_seats", 409, "That many seats are not free side by side";
     AboveMaxPrice { .. } => "above_max_price", 409, "The remaining tickets cost more than your highest price";
     BuyerLimit { .. } => "buyer_limit", 409, "The order would exceed the show's limit for one buyer";
+    AddOnLimit { .. } => "add_on_limit", 409, "The order would exceed an add-on's limit for one buyer";
     StockAvailable => "stock_available", 409, "These tickets are available; you can buy them now";
     TicketChanged { .. } => "ticket_changed", 409,
         "The show, date or seat has changed; check it, and pay again if you still want it";
@@ -267,6 +268,8 @@ refusal_codes! {
         "This ticket was free, or its price was refunded, so it cannot be resold";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::BoxOffice, .. }) => "paid_at_box_office", 409,
         "This ticket was paid at the box office, so it cannot be resold";
+    Transfer(TransferRefusal::AddOnUnavailable { .. }) => "add_on_unavailable", 409,
+        "The new date has no free add-on of the same name. Leave the add-on on its date, or refund it";
     Transfer(TransferRefusal::OtherProduction) => "other_production", 409,
         "Choose a date of the same event, in the same currency",
         "An exchange needs a date of the same production, in the same currency";

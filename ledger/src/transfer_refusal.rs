@@ -28,6 +28,10 @@ pub enum TransferRefusal {
     },
     /// The show of an exchange is no date of the same production, or has another currency.
     OtherProduction,
+    /// The new date of an exchange has no free add-on with the name of this one.
+    AddOnUnavailable {
+        ticket: TicketId,
+    },
 }
 
 /// Why a ticket cannot be transferred, resold, changed or used.

@@ -162,7 +162,8 @@ pub(crate) fn check_provider_text(text: &str, field: Field) -> Result<(), Refusa
 
 /// Checks that a ticket which its seller sends can arrive before its event.
 pub(crate) fn check_delivery(tagged: &TicketFields, timing: &Timing) -> Result<(), Refusal> {
-    if tagged.discount.is_some() || tagged.days.is_some() || tagged.awaits_transfer.is_some() {
+    if tagged.discount.is_some() || tagged.days.is_some() || tagged.awaits_transfer.or(tagged.limited_add_on).is_some()
+    {
         return Err(Refusal::Invalid { field: Field::Details });
     }
     let is_late = tagged.sent_by_seller.is_some() && timing.sells_after_start;

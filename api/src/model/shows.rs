@@ -257,7 +257,17 @@ pub struct CategoryView<'a> {
     /// The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<u32>>,
-    /// Present and true if its last day is over, while the show goes on. Only the box office still sells it.
+    /// An add-on's own limit for each buyer. If absent, the show's applies.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tickets_per_buyer_max: Option<u32>,
+    /// In a show: the limit for each buyer that applies to an add-on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub buyer_limit: Option<u32>,
+    /// Present if an add-on's sale has an end of its own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub sale_ends_at: Option<Rfc3339>,
+    /// Present and true if its last day or its own sale is over. Only the box office still sells it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<bool>,
     /// The tickets that can be locked now. The show's `capacity` may lower it.

@@ -24,8 +24,8 @@ const READ_ONLY: &[(&str, &str)] = &[
     ),
     (
         "CategoryChange",
-        "bankTransfersLeft currentPrice discountedPrice ended free id keptDates largestGroup locked nextPrices seated sold unsold \
-         version waiting",
+        "bankTransfersLeft buyerLimit currentPrice discountedPrice ended free id keptDates largestGroup locked nextPrices \
+         seated sold unsold version waiting",
     ),
     ("CorrectedEmail", ACCOUNT),
     ("CorrectedEmail", "roles"),

@@ -191,6 +191,11 @@ async fn check(method: &str, route: &str, optional: &[String]) {
             // Only a category with a capacity can name days.
             full["days"] = Value::Null;
         }
+        if ["/saleEndsAt", "/ticketsPerBuyerMax"].contains(&pointer.as_str()) && route.contains("/categories/") {
+            // Only an add-on has these.
+            full["days"] = json!([]);
+            (full["saleEndsAt"], full["ticketsPerBuyerMax"]) = (json!("2099-01-01T00:00:00Z"), json!(2));
+        }
         if pointer.ends_with("/onReceipt") {
             full["questions"][0] = json!({"id": "firm", "label": "Firm", "kind": "text", "onReceipt": true});
         }

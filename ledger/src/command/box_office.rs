@@ -92,6 +92,14 @@ pub enum IssueStock {
     Seat(TicketId),
 }
 
+tagged_fields! {
+    /// The tagged fields of an [`Exchange`].
+    pub struct ExchangeFields {
+        /// The add-ons that it does not name stay on their date, also if the order keeps no ticket there.
+        1 => leaves_add_ons: (), since Feature::AddOnExchanges.since();
+    }
+}
+
 /// Paid tickets of one order, and what their buyer gets for them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exchange {
@@ -103,7 +111,7 @@ pub struct Exchange {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ExchangeStock {
-    /// One for each ticket.
+    /// One for each ticket that is no add-on.
     Seats(Vec<TicketId>),
     Best(CategoryId),
 }

@@ -19,9 +19,13 @@ pub struct CategoryEdit {
     pub code_only: Option<bool>,
     /// All named prices that stay, and the new ones.
     pub prices: Option<Vec<PriceEdit>>,
-    /// A command carries it in its [`EditFields`](super::EditFields).
+    /// A command carries it in its [`EditFields`](super::EditFields), like the fields below.
     #[serde(skip)]
     pub days: Option<Option<Days>>,
+    #[serde(skip)]
+    pub per_buyer_max: Option<Option<u32>>,
+    #[serde(skip)]
+    pub sale_end_offset_ms: Option<Option<i64>>,
 }
 
 /// An edit of the price that has `previous_name`, or else `name`. A new price needs a name and an amount.
@@ -54,6 +58,8 @@ impl CategoryEdit {
         saved.tax_rate = self.tax_rate.unwrap_or(saved.tax_rate);
         saved.code_only = self.code_only.unwrap_or(saved.code_only);
         saved.days = self.days.unwrap_or(saved.days);
+        saved.add_on.per_buyer_max = self.per_buyer_max.unwrap_or(saved.add_on.per_buyer_max);
+        saved.add_on.sale_end_offset_ms = self.sale_end_offset_ms.unwrap_or(saved.add_on.sale_end_offset_ms);
         Ok(saved)
     }
 }

@@ -65,6 +65,9 @@ tagged_fields! {
         1 => days: Option<Days>, since Feature::DayTickets.since();
         /// An organiser's permission to take bank transfers.
         2 => bank_transfers: bool, since Feature::BankTransfers.since();
+        /// The new [rules](crate::entities::AddOnRules) of an add-on, like the next field.
+        3 => per_buyer_max: Option<u32>, since Feature::AddOnRules.since();
+        4 => sale_end_offset_ms: Option<i64>, since Feature::AddOnRules.since();
     }
 }
 
@@ -78,17 +81,28 @@ impl Edit {
     }
 
     pub fn into_command(mut self) -> Command {
-        let days = if let Edit::Category { edit, .. } = &mut self { edit.days.take() } else { None };
-        let bank_transfers =
-            if let Edit::Organiser { bank_transfers, .. } = &mut self { bank_transfers.take() } else { None };
-        Command::Edit { edit: Box::new(self), tagged: EditFields { days, bank_transfers } }
+        let mut tagged = EditFields::default();
+        match &mut self {
+            Edit::Category { edit, .. } => {
+                tagged.days = edit.days.take();
+                tagged.per_buyer_max = edit.per_buyer_max.take();
+                tagged.sale_end_offset_ms = edit.sale_end_offset_ms.take();
+            }
+            Edit::Organiser { bank_transfers, .. } => tagged.bank_transfers = bank_transfers.take(),
+            _ => {}
+        }
+        Command::Edit { edit: Box::new(self), tagged }
     }
 
     /// Returns the edit with the tagged fields that its command carries.
     pub(crate) fn with_fields(&self, tagged: &EditFields) -> Edit {
         let mut whole = self.clone();
         match &mut whole {
-            Edit::Category { edit, .. } => edit.days = tagged.days,
+            Edit::Category { edit, .. } => {
+                edit.days = tagged.days;
+                edit.per_buyer_max = tagged.per_buyer_max;
+                edit.sale_end_offset_ms = tagged.sale_end_offset_ms;
+            }
             Edit::Organiser { bank_transfers, .. } => *bank_transfers = tagged.bank_transfers,
             _ => {}
         }

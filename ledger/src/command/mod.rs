@@ -42,7 +42,9 @@ pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewAnswer, NewTicket, Seen, Wanted};
 pub use bank_transfers::{BankMoneyFields, BankRequest, OrganiserFields};
-pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
+pub use box_office::{
+    Confirmation, Exchange, ExchangeFields, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder,
+};
 pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode, LatePrice};
 pub use category_edit::{CategoryEdit, PriceEdit};
 pub use discounts::{CodeChange, DiscountChange, DiscountFields};
@@ -1042,7 +1044,7 @@ pub enum Command {
         show: ShowId,
         order: OrderId,
         exchange: Exchange,
-        tagged: NoFields,
+        tagged: ExchangeFields,
     },
     /// Actor: operator-admin or the system, as for the next three.
     SetPayoutPolicy {

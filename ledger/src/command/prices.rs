@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Command, Dates, NewCategory};
-use crate::entities::{Category, CategoryPrice, Days, PriceFields, PriceRules, Shift, TaxRate};
+use crate::entities::{AddOnRules, Category, CategoryPrice, Days, PriceFields, PriceRules, Shift, TaxRate};
 use crate::id::{CategoryId, ShowId};
 use crate::money::Currency;
 use crate::storage::tagged::tagged_fields;
@@ -16,6 +16,7 @@ tagged_fields! {
         1 => overwrites: (), since Feature::ApiVersions.since();
         /// The days on which its tickets admit. Without it, they admit on all.
         2 => days: Days, since Feature::DayTickets.since();
+        3 => add_on: AddOnRules, since Feature::AddOnRules.since();
     }
 }
 
@@ -36,16 +37,25 @@ pub struct PricedCategory {
     pub code_only: bool,
     /// One for each of `new.prices`.
     pub terms: Vec<PriceTerms>,
-    /// A command carries it in its [`CategoryFields`].
+    /// A command carries it in its [`CategoryFields`], like `add_on`.
     #[serde(skip)]
     pub days: Option<Days>,
+    #[serde(skip)]
+    pub add_on: AddOnRules,
 }
 
 impl PricedCategory {
     /// Returns the category without tax, and without rules for its prices.
     pub fn plain(new: NewCategory) -> PricedCategory {
         let terms = vec![PriceTerms::default(); new.prices.len()];
-        PricedCategory { new, tax_rate: TaxRate::ZERO, code_only: false, terms, days: None }
+        PricedCategory {
+            new,
+            tax_rate: TaxRate::ZERO,
+            code_only: false,
+            terms,
+            days: None,
+            add_on: AddOnRules::default(),
+        }
     }
 
     /// Returns the values of an existing category.
@@ -60,7 +70,8 @@ impl PricedCategory {
             by_name_only: category.by_name_only,
         };
         let terms = category.prices.iter().map(terms).collect();
-        PricedCategory { new, tax_rate: category.tax_rate, code_only: category.code_only, terms, days: category.days }
+        let Category { tax_rate, code_only, days, add_on, .. } = *category;
+        PricedCategory { new, tax_rate, code_only, terms, days, add_on }
     }
 
     /// Adapts the periods to a show with another `start`. Times that do not follow the start move by `fixed`.
@@ -73,7 +84,8 @@ impl PricedCategory {
 
     /// Returns the category with the tagged fields that a command carries for it and its prices.
     pub(crate) fn with_fields(&self, prices: &[PriceFields], tagged: &CategoryFields) -> PricedCategory {
-        let mut priced = PricedCategory { days: tagged.days, ..self.clone() };
+        let mut priced =
+            PricedCategory { days: tagged.days, add_on: tagged.add_on.unwrap_or_default(), ..self.clone() };
         for (at, terms) in priced.terms.iter_mut().enumerate() {
             terms.rules.tagged = prices.get(at).cloned().unwrap_or_default();
         }
@@ -85,7 +97,8 @@ impl PricedCategory {
     pub fn command(mut self, show: ShowId, category: Option<CategoryId>, dates: Dates, version: Version) -> Command {
         let all_dates = dates != Dates::One;
         let overwrites = (dates == Dates::Overwritten && Feature::DateChanges.enabled(version)).then_some(());
-        let tagged = CategoryFields { overwrites, days: self.days.take() };
+        let tagged =
+            CategoryFields { overwrites, days: self.days.take(), add_on: std::mem::take(&mut self.add_on).if_set() };
         let prices: Vec<_> = self.terms.iter_mut().map(|terms| std::mem::take(&mut terms.rules.tagged)).collect();
         let has_rules = self.terms.iter().any(|terms| terms.rules != PriceRules::default());
         let (is_plain, priced) = (!has_rules && !self.code_only && self.tax_rate == TaxRate::ZERO, Box::new(self));

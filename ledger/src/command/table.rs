@@ -320,8 +320,8 @@ impl Command {
                 false => since_tagged(Feature::PriceMeanings, tagged),
             },
             MoveSeats { .. } => since(Feature::Exchanges),
-            ExchangeTickets { order, .. } => {
-                since(Feature::Exchanges).changes(Target::Order(*order)).audited(Action::ExchangeTickets)
+            ExchangeTickets { order, tagged, .. } => {
+                since_tagged(Feature::Exchanges, tagged).changes(Target::Order(*order)).audited(Action::ExchangeTickets)
             }
             SetPayoutPolicy { tagged, .. } => {
                 since_tagged(Feature::Payouts, tagged).audited_as(Action::SetPayoutPolicy, Subject::Cluster)

@@ -459,8 +459,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::MoveSeats { show, category, segments, .. } => {
             shows::move_seats::run(entry, caller, *show, *category, segments)
         }
-        Command::ExchangeTickets { show, order, exchange, .. } => {
-            box_office::exchange_tickets::run(entry, caller, (*show, *order), exchange)
+        Command::ExchangeTickets { show, order, exchange, tagged } => {
+            box_office::exchange_tickets::run(entry, caller, (*show, *order), exchange, tagged)
         }
         Command::SetPayoutPolicy { change, tagged } => payouts::set_policy::run(entry, caller, change, tagged),
         Command::ApproveRefunds { seller, tagged } => payouts::approve_refunds::run(entry, caller, *seller, tagged),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::add_on::AddOnRules;
 use super::days::Days;
 use super::price::CategoryPrice;
 use super::seat_map::Placement;
@@ -81,6 +82,9 @@ pub struct Category {
     /// The number of its locked tickets that wait for a bank transfer.
     #[serde(skip)]
     pub awaiting_transfer: u32,
+    /// Since version 12 of the cluster.
+    #[serde(skip)]
+    pub add_on: AddOnRules,
 }
 
 /// The effects of a show's other categories on one that shares its capacity.

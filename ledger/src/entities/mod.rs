@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::outcome::Settled;
 
 mod accounts;
+mod add_on;
 mod admission;
 mod answers;
 mod audit;
@@ -68,6 +69,7 @@ pub use accounts::{
     Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SessionFields, SignedIn, UnpaidHolds, User,
     UserFields,
 };
+pub use add_on::AddOnRules;
 pub use admission::{Admission, AdmissionFields, DayAdmission, Postponement};
 pub use answers::{Answer, Answers, TICKED};
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};

@@ -1,11 +1,13 @@
 //! The times of a show's days, and the categories and tickets that name some. Since version 11 of the cluster.
 
+use super::add_on::AddOnRules;
 use super::category::Category;
 use super::days::{DaySpan, Days};
 use super::production::DAY_MS;
 use super::show::Show;
 use super::ticket::Ticket;
 use crate::folding::normalised;
+use crate::limits::TIME_MS_MAX;
 
 impl Show {
     /// Returns the number of the day to which a scan at `at_ms` belongs. The day of the start is 1.
@@ -50,6 +52,22 @@ impl Show {
     /// Returns whether the last of a ticket's named `days` has ended, while the show goes on.
     pub fn is_after_days(&self, days: Option<Days>, now_ms: u64) -> bool {
         days.is_some_and(|days| days != Days::NONE && days.last() < self.day_number(now_ms))
+    }
+
+    /// Returns whether buyers are too late for a category, because its days are over or its own sale has ended.
+    pub fn has_stopped_selling(&self, category: &Category, now_ms: u64) -> bool {
+        self.is_after_days(category.days, now_ms)
+            || category.add_on.sale_ends_ms(self).is_some_and(|ends_ms| ends_ms <= now_ms)
+    }
+}
+
+impl AddOnRules {
+    pub fn limit_in(self, show: &Show) -> u32 {
+        self.per_buyer_max.unwrap_or(show.tickets_per_buyer_max())
+    }
+
+    pub fn sale_ends_ms(self, show: &Show) -> Option<u64> {
+        Some(show.details.starts_ms.saturating_add_signed(self.sale_end_offset_ms?).min(TIME_MS_MAX))
     }
 }
 

@@ -122,6 +122,8 @@ tagged_fields! {
         5 => days: Days, since Feature::DayTickets.since();
         /// Present while its lock waits for a bank transfer. No command has it.
         6 => awaits_transfer: (), since Feature::BankTransfers.since();
+        /// Present if it was an add-on with a limit for each buyer when it was last locked or sold. No command has it.
+        7 => limited_add_on: (), since Feature::AddOnRules.since();
     }
 }
 

@@ -206,6 +206,7 @@ pub(crate) fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::Room(_)
         | Refusal::Organiser(_)
         | Refusal::BuyerLimit { .. }
+        | Refusal::AddOnLimit { .. }
         | Refusal::TicketRequired
         | Refusal::Bank(BankRefusal::NotPermitted | BankRefusal::NotAvailable(_) | BankRefusal::RepaymentDue)
         | Refusal::OrganiserNotApproved

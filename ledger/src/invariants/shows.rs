@@ -33,7 +33,7 @@ pub(super) struct Recount {
     prices: BTreeMap<(CategoryId, PriceId), u32>,
     best_ranks: BTreeMap<CategoryId, u32>,
     waiting: BTreeMap<CategoryId, [u32; PARTY_MAX]>,
-    buyers: BTreeMap<(ShowId, UserId), u32>,
+    buyers: BTreeMap<Vec<u8>, u32>,
     organisers: BTreeMap<UserId, u32>,
     productions: BTreeMap<ProductionId, UserId>,
     deleted_categories: BTreeMap<ShowId, Vec<CategoryId>>,
@@ -68,8 +68,8 @@ impl<S: Read> Scan<'_, S> {
         };
         let (key, (table, index_key)) = (footprint.key, footprint.index_row());
         self.index(table, &index_key, &())?;
-        if let Some(buyer) = ticket.allocation.and_then(|allocation| allocation.buyer).filter(|_| !ticket.is_add_on()) {
-            *self.recount.buyers.entry((key.show, buyer)).or_default() += 1;
+        if let Some(buyer_key) = footprint.buyer_key() {
+            *self.recount.buyers.entry(buyer_key.to_vec()).or_default() += 1;
         }
         if let Some(price) = ticket.price_id {
             let held = ticket.allocation.filter(|allocation| allocation.buyer.is_some());
@@ -154,8 +154,8 @@ impl<S: Read> Scan<'_, S> {
                 self.index(Table::ShowsBySeller, &keys::show_of_seller(seller, starts_ms, show), &())?;
             }
         }
-        for ((show, user), tickets) in buyers {
-            self.index(Table::Buyers, &keys::pair(show.0, user.0), &tickets)?;
+        for (key, tickets) in buyers {
+            self.index(Table::Buyers, &key, &tickets)?;
         }
         for ((show, word), count) in section_words {
             let starts_ms = self.state.row_required::<Show>(Table::Shows, show.as_bytes())?.details.starts_ms;

@@ -33,6 +33,7 @@ crate::tagged_fields! {
         4 => discount: crate::entities::CodeId, since crate::version::Feature::Discounts.since();
         5 => days: crate::entities::Days, since crate::version::Feature::DayTickets.since();
         6 => awaits_transfer: (), since crate::version::Feature::BankTransfers.since();
+        7 => limited_add_on: (), since crate::version::Feature::AddOnRules.since();
         65_535 => locks: u32, since VERSION;
     }
 }
@@ -48,23 +49,24 @@ impl Ticket {
 
 impl Versioned for Ticket {
     fn write(&self, version: Version, bytes: &mut Vec<u8>) {
-        let TicketFields { sent_by_seller, discount, days, awaits_transfer } = self.tagged;
+        let TicketFields { sent_by_seller, discount, days, awaits_transfer, limited_add_on } = self.tagged;
         let fields = NextTicketFields {
             sent_by_seller,
             discount,
             days,
             awaits_transfer,
+            limited_add_on,
             locks: (version >= VERSION).then_some(self.locks),
         };
         tagged::write_row(bytes, &fields, |bytes| self.write_shipped(version, bytes));
     }
 
     fn read(bytes: &[u8]) -> Result<Ticket, CodecError> {
-        let (ticket, NextTicketFields { sent_by_seller, discount, days, awaits_transfer, locks }) =
+        let (ticket, NextTicketFields { sent_by_seller, discount, days, awaits_transfer, limited_add_on, locks }) =
             tagged::read_row(bytes, Ticket::read_shipped)?;
         Ok(Ticket {
             locks: locks.unwrap_or(0),
-            tagged: TicketFields { sent_by_seller, discount, days, awaits_transfer },
+            tagged: TicketFields { sent_by_seller, discount, days, awaits_transfer, limited_add_on },
             ..ticket
         })
     }

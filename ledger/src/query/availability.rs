@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
-use crate::entities::{Category, Show, Stock, StockClass, Ticket, TicketDetails, User};
+use crate::entities::{Category, Occupancy, Show, Stock, StockClass, Ticket, TicketDetails, User};
 use crate::id::{CategoryId, ShowId, TicketId, UserId};
 use crate::identity;
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
@@ -17,6 +17,7 @@ use crate::storage::keys::{self, ShowTicketKey};
 use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
+use crate::version::{Feature, Version};
 
 /// What a show offers buyers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -103,6 +104,31 @@ pub fn availability<S: Read>(
         }
     }
     Ok(Availability { stock, lowest, closed })
+}
+
+/// Returns the most of an add-on that one buyer may have. `None` for another category, and below version 12.
+pub fn add_on_limit(version: Version, show: &Show, category: &Category) -> Option<u32> {
+    (category.is_add_on() && Feature::AddOnRules.enabled(version)).then(|| category.add_on.limit_in(show))
+}
+
+/// Returns how many of the `wanted` tickets a shared capacity allows together, if that is fewer than each category
+/// allows by itself.
+pub fn room_together<S: Read>(
+    state: &State<S>,
+    show: &Show,
+    wanted: &[(CategoryId, u32)],
+) -> Result<Option<u32>, StoreError> {
+    let categories = super::categories(state, show)?;
+    let mut occupancy = Occupancy::new(show.capacity(), categories.iter().map(|(_, category)| category));
+    let (mut apart, mut together) = (0, 0);
+    for (id, category) in categories.iter().filter(|(_, category)| category.share.is_some()) {
+        let quantity = wanted.iter().find(|(other, _)| other == id).map_or(0, |(_, quantity)| *quantity);
+        let alone = quantity.min(category.stock.free);
+        let allowed = occupancy.allows(category, alone);
+        occupancy.add(category, allowed);
+        (apart, together) = (apart + alone, together + allowed);
+    }
+    Ok((together < apart).then_some(together))
 }
 
 fn lots<S: Read>(state: &State<S>, prefix: &[u8]) -> Result<Vec<(Bytes, Stock)>, StoreError> {

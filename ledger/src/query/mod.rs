@@ -63,8 +63,8 @@ pub use accounts::{
 pub use after_sale::{admission, admitted_days, refund_request, refund_requests_open};
 pub use answers::{AnsweredSlot, TicketQuestions, answered_slots, answers_of};
 pub use availability::{
-    Availability, DuplicateSeat, availability, availability_of_categories, duplicate_seats, lowest_price_from,
-    stock_of_seller, ticket_at_seat, tickets_of_show,
+    Availability, DuplicateSeat, add_on_limit, availability, availability_of_categories, duplicate_seats,
+    lowest_price_from, room_together, stock_of_seller, ticket_at_seat, tickets_of_show,
 };
 pub use bank_transfers::{
     PaymentRequest, account_to_pay, bank_offer_for_order, bank_transfer_of, bank_transfers, open_bank_transfers,

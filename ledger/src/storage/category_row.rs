@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::codec::{self, CodecError};
 use super::forms::Versioned;
 use super::tagged::{read_row, tagged_fields, write_row};
-use crate::entities::{Category, Days, PriceFields, PriceId, PriceRules, Share, TaxRate};
+use crate::entities::{AddOnRules, Category, Days, PriceFields, PriceId, PriceRules, Share, TaxRate};
 use crate::id::PlaceId;
 use crate::version::{Feature, Version};
 
@@ -22,6 +22,7 @@ tagged_fields! {
         4 => days_changed_ms: u64, since Feature::DayTickets.since();
         5 => share: Share, since Feature::DayTickets.since();
         6 => awaiting_transfer: u32, since Feature::BankTransfers.since();
+        7 => add_on: AddOnRules, since Feature::AddOnRules.since();
     }
 }
 
@@ -35,6 +36,7 @@ impl Versioned for Category {
             days_changed_ms: self.days_changed_ms,
             share: self.share,
             awaiting_transfer: Some(self.awaiting_transfer).filter(|tickets| *tickets > 0),
+            add_on: self.add_on.if_set(),
         };
         write_row(bytes, &fields, |bytes| self.write_positional(version, bytes));
     }
@@ -51,6 +53,7 @@ impl Versioned for Category {
             days_changed_ms,
             share,
             awaiting_transfer: fields.awaiting_transfer.unwrap_or_default(),
+            add_on: fields.add_on.unwrap_or_default(),
             ..category
         })
     }

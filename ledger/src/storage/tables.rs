@@ -139,7 +139,7 @@ tables! {
     FreeRuns = 54,
     /// category, ticket → `()`, for standing tickets that were minted and released.
     FreeStanding = 55,
-    /// show, user → the number of tickets of an organised show that the user has locked or bought.
+    /// show or add-on, user → the number of its tickets that the user has locked or bought.
     Buyers = 56,
     /// user, category → [`WaitingParty`](crate::entities::WaitingParty).
     WaitingByUser = 58,

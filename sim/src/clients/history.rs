@@ -85,13 +85,14 @@ impl Call {
 }
 
 /// The codes of rejected orders that the ledger does not keep under their key, because the buyer may retry.
-const NOT_KEPT: [&str; 11] = [
+const NOT_KEPT: [&str; 12] = [
     "ticket_reserved",
     "too_many_locks",
     "all_held",
     "sold_out",
     "no_adjacent_seats",
     "buyer_limit",
+    "add_on_limit",
     "guest_has_order",
     "pass_required",
     "pass_has_order",

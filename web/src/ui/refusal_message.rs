@@ -1,5 +1,7 @@
 //! The sentences in which pages explain why an action was rejected.
 
+use holdfast_language::t;
+
 use super::shown;
 use crate::client::error::PageError;
 
@@ -7,6 +9,13 @@ use crate::client::error::PageError;
 pub fn refusal_message(error: &PageError) -> String {
     if error.code() == shown::CHANGED {
         return shown::difference(error);
+    }
+    let number = |name| error.member_as::<u32>(name);
+    if let Some(count) = number("together") {
+        return t!("event-only-count-left-together", count);
+    }
+    if let Some((max, held)) = number("max").zip(number("held")).filter(|_| error.code() == "add_on_limit") {
+        return t!("event-add-on-limit", max, held);
     }
     let known = message_of(error.code()).map(str::to_string);
     known.unwrap_or_else(|| holdfast_language::sentence(error.message()))

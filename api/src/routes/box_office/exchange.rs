@@ -2,9 +2,9 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::{Command, Exchange, ExchangeStock};
+use holdfast_ledger::command::{Command, Exchange, ExchangeFields, ExchangeStock};
 use holdfast_ledger::id::ShowId;
-use holdfast_ledger::outcome::Refusal;
+use holdfast_ledger::outcome::{Field, Refusal};
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -21,16 +21,22 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
+const ONE_SEAT_EACH: &str = "Choose one new seat for each ticket";
+
 /// Tickets of an order, and what the buyer gets for them.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = Exchange)]
 #[serde(rename_all = "camelCase")]
 pub struct ExchangeBody<'a> {
+    /// Add-ons among tickets become the new date's add-ons of the same name.
     #[serde(borrow)]
     #[schema(value_type = Vec<EntityId>)]
     ticket_ids: Raw<'a>,
     #[schema(value_type = TargetBody)]
     to: Raw<'a>,
+    /// `true`: the add-ons that `ticketIds` omits stay on their date. By default, they go along with its last ticket.
+    #[schema(value_type = Option<bool>)]
+    leave_add_ons: Raw<'a>,
 }
 
 impl Members for ExchangeBody<'_> {}
@@ -44,7 +50,7 @@ struct TargetBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = EntityId)]
     show_id: Raw<'a>,
-    /// One seat for each old ticket, in the same order.
+    /// One seat for each old ticket that is no add-on, in the same order.
     #[schema(value_type = Option<Vec<EntityId>>)]
     ticket_ids: Raw<'a>,
     /// The best adjacent seats of this category, or standing tickets.
@@ -59,8 +65,8 @@ impl TargetBody<'_> {
         let show = errors.require(fields::id(self.show_id), "showId", "Must be the id of a show");
         let stock = match (self.ticket_ids, self.category_id) {
             (Some(_), None) => {
-                let seats = ticket_ids(self.ticket_ids).ok().flatten().filter(|seats| seats.len() == quantity);
-                errors.require(seats, "ticketIds", "Choose one new seat for each ticket").map(ExchangeStock::Seats)
+                let seats = ticket_ids(self.ticket_ids).ok().flatten().filter(|seats| seats.len() <= quantity);
+                errors.require(seats, "ticketIds", ONE_SEAT_EACH).map(ExchangeStock::Seats)
             }
             (None, Some(_)) => errors
                 .require(fields::id(self.category_id), "categoryId", "Must be the id of a category")
@@ -72,19 +78,24 @@ impl TargetBody<'_> {
 }
 
 impl ExchangeBody<'_> {
-    fn read(&self) -> Result<Exchange, ApiError> {
+    fn read(&self) -> Result<(Exchange, ExchangeFields), ApiError> {
         let (tickets, mut errors) = (ticket_ids(self.ticket_ids)?, FieldErrors::default());
         let tickets =
             tickets.ok_or_else(|| ApiError::bad_field("ticketIds", "required", "Name the tickets to exchange"))?;
         let to = errors.require(self.to, "to", "Name the new tickets");
         let to = to.and_then(|raw| errors.object("to", raw, |to: TargetBody, errors| to.read(tickets.len(), errors)));
+        let leaves_add_ons = errors.flag(self.leave_add_ons, "leaveAddOns").then_some(());
         let (to, stock) = errors.settle(to)?;
-        Ok(Exchange { tickets, to, stock })
+        Ok((Exchange { tickets, to, stock }, ExchangeFields { leaves_add_ons }))
     }
 }
 
 /// Older routes return 400 or 404 for a ticket that is taken or unknown. Here, only what the path names can be missing.
 fn as_conflict(refused: RefusedCommand) -> ApiError {
+    // Only the ledger knows which of the old tickets are add-ons, which get no seat.
+    if refused.refusal == (Refusal::Invalid { field: Field::Tickets }) {
+        return ApiError::bad_field("to.ticketIds", "invalid", ONE_SEAT_EACH);
+    }
     let is_of_path = matches!(refused.refusal, Refusal::ShowNotFound | Refusal::OrderNotFound);
     let error = ApiError::from(refused);
     match error.status() {
@@ -113,9 +124,9 @@ pub async fn exchange_tickets(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (show, order) = ids(&path)?;
-    let exchange = body.parse_known::<ExchangeBody>()?.read()?;
+    let (exchange, tagged) = body.parse_known::<ExchangeBody>()?.read()?;
     let reader = Reader::new(exchange.to, &caller);
-    let command = Command::ExchangeTickets { show, order, exchange, tagged: Default::default() };
+    let command = Command::ExchangeTickets { show, order, exchange, tagged };
     let limited = address_quota::of_box_office(&app, &caller, limited, show).await?;
     address_quota::take_email_once(&app, &caller, limited, &headers).await?;
     let done = idempotency::once(&app, &caller, &headers, command).await?.map_err(as_conflict)?;

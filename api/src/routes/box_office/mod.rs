@@ -72,7 +72,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["no_adjacent_seats other_production outbox_full refunded_in_order resale_not_ready sale_ended"])
         .errors(&["sale_suspended seller_banned show_cancelled show_not_published sold_out ticket_admitted"])
         .errors(&["ticket_exchanged ticket_listed ticket_not_found ticket_offered ticket_refunded ticket_reserved"])
-        .errors(&["ticket_sold ticket_transferred too_many_exchanges", OUT_OF_STOCK])
+        .errors(&["add_on_unavailable ticket_sold ticket_transferred too_many_exchanges", OUT_OF_STOCK])
         .route(routes!(actions::record_repaid), Need::Sell, Load::Exempt)
         .errors(&["not_as_expected"])
         .route(routes!(actions::record_unpaid), Need::Sell, Load::Exempt)

@@ -1,6 +1,7 @@
 //! Orders: locking tickets, reading orders, and cancelling them.
 
 mod body;
+mod shared_room;
 mod view;
 
 use axum::extract::State;
@@ -86,7 +87,11 @@ pub async fn lock(
     Placing { command, confirms }: Placing,
 ) -> Result<Response, ApiError> {
     price_codes::check_order(app, caller, limited, &command).await?;
-    let done = address_quota::propose(app, caller, limited, headers, command).await??;
+    let wanted = shared_room::Wanted::of(&command);
+    let done = match address_quota::propose(app, caller, limited, headers, command).await? {
+        Ok(done) => done,
+        Err(refused) => return Err(shared_room::explained(app, wanted, refused).await),
+    };
     let (id, mut seen) = result_of(app, &done).await?;
     let is_free =
         seen.value.as_ref().is_some_and(|order| order.status == OrderStatus::Created && order.total_minor() == 0);

@@ -22,7 +22,7 @@ use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
 use crate::wire::shapes::{CurrencyCode, EntityId, Time};
 
 /// The maximum of the per-buyer ticket limit.
-const TICKETS_PER_BUYER_MAX: u32 = 10_000;
+pub(super) const TICKETS_PER_BUYER_MAX: u32 = 10_000;
 /// The longest time before its show at which a sale can start, and still follow that show's start.
 const FOLLOWING_SALE_MS_MAX: u64 = 2 * 24 * 3_600_000;
 

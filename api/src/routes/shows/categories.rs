@@ -14,12 +14,13 @@ use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::secret::Secret;
 use holdfast_ledger::storage::codec;
+use holdfast_ledger::version::is_raised;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use super::body::tax_rate;
+use super::body::{TICKETS_PER_BUYER_MAX, tax_rate};
 use super::productions::AllDatesQuery;
 use super::visibility::own_show;
 use crate::app::{App, Done};
@@ -60,6 +61,14 @@ pub struct CategoryBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<u32>>)]
     days: Raw<'a>,
+    /// The most of an add-on that one buyer may have locked or bought. By default, the show's limit applies to it.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<u32>, minimum = 1, maximum = 10_000)]
+    tickets_per_buyer_max: Raw<'a>,
+    /// Ends the sale of an add-on before the show's. It keeps its distance to the start, in a move and on other dates.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Time>)]
+    sale_ends_at: Raw<'a>,
     /// Up to 8 additional prices, which share the category's stock.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<NamedPriceBody>>)]
@@ -203,7 +212,43 @@ impl CategoryBody<'_> {
         let code_only = changed(self.code_only, |raw| errors.flag(raw, "codeOnly"));
         let by_name_only = by_name_only.or(is_new.then_some(is_wheelchair));
         let days = changed(self.days, |raw| raw.and_then(|_| days(raw, &mut errors)));
-        errors.settle(Some(CategoryEdit { name, price, capacity, by_name_only, tax_rate, code_only, prices, days }))
+        let rules = self.add_on_rules(target, days.unwrap_or(saved.days) == Some(Days::NONE), &mut errors);
+        errors.settle(Some(CategoryEdit {
+            name,
+            price,
+            capacity,
+            by_name_only,
+            tax_rate,
+            code_only,
+            prices,
+            days,
+            ..rules
+        }))
+    }
+
+    /// Returns the edit of the members that only an add-on has.
+    fn add_on_rules(&self, target: &Target, is_add_on: bool, errors: &mut FieldErrors) -> CategoryEdit {
+        let (show, bounds) = (target.show, 1..=TICKETS_PER_BUYER_MAX);
+        let zone = show.details.zone.as_deref().and_then(|name| Zone::read(name).ok());
+        let max = changed(self.tickets_per_buyer_max, |raw| {
+            raw.and_then(|_| errors.number(raw, "ticketsPerBuyerMax", bounds))
+        });
+        let ends_ms = changed(self.sale_ends_at, |raw| errors.time_ms(raw, "saleEndsAt", zone.as_ref()));
+        for (field, is_set) in
+            [("ticketsPerBuyerMax", max.flatten().is_some()), ("saleEndsAt", ends_ms.flatten().is_some())]
+        {
+            if is_set && !is_add_on {
+                errors.add(field, "invalid", "Only an add-on has this rule of its own");
+            }
+        }
+        let offset_ms = ends_ms.map(|ms| ms.map(|ms| ms as i64 - show.details.starts_ms as i64));
+        // Before the raise, there is nothing to remove.
+        let may_remove = is_raised(target.app.cluster_version());
+        CategoryEdit {
+            per_buyer_max: max.filter(|it| may_remove || it.is_some()),
+            sale_end_offset_ms: offset_ms.filter(|it| may_remove || it.is_some()),
+            ..CategoryEdit::default()
+        }
     }
 }
 

@@ -10,6 +10,7 @@ use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query::{self, KnownCode};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::Version;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use serde_json::value::{RawValue, to_raw_value};
@@ -50,6 +51,7 @@ pub struct Detailed {
     bank_access: Option<BankAccess>,
     /// The reader's code, if it is that of a discount.
     known: Option<KnownCode>,
+    version: Version,
     now_ms: u64,
 }
 
@@ -76,6 +78,7 @@ impl Detailed {
         Ok(Some(Detailed {
             has_discounts: query::has_discounts(state, &show, now_ms)?,
             known: None,
+            version: state.meta().version,
             bank_access: show.bank_terms().and(show.organiser).map(|it| state.bank_access(it)).transpose()?,
             stocked: StockedShow { id, show, availability, own: None },
             categories,
@@ -157,6 +160,7 @@ impl Detailed {
         view.bank_obstacle = offer.as_ref().and_then(|offer| offer.pay_by_ms(now_ms).err()).map(Into::into);
         let categories = seen.map(|(id, row)| CategoryView {
             bank_transfers_left: offer.as_ref().map(|offer| offer.left_in(row)),
+            buyer_limit: query::add_on_limit(self.version, &self.stocked.show, row),
             ..audience.category(*id, row, &self.stocked.show)
         });
         view.categories = Some(categories.collect());

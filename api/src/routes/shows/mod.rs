@@ -104,7 +104,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["currencies_differ price_too_small resale_forbidden ticket_withdrawn", LOCKS, PASSES])
         .route(routes!(waiting_list::join), Need::Buy, Load::Begin)
         .errors(&["no_adjacent_seats"])
-        .errors(&["buyer_limit cooling_down own_ticket price_not_available sale_ended sale_not_started"])
+        .errors(&["add_on_limit buyer_limit cooling_down own_ticket price_not_available sale_ended sale_not_started"])
         .errors(&["seller_banned show_cancelled show_not_published stock_available too_many_locks_from_address"])
         .errors(&["ticket_required too_many_places too_many_tickets verified_account_required", PASSES])
         .route(routes!(waiting_list::leave), Need::Buy, Load::Exempt)

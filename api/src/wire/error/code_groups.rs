@@ -5,7 +5,7 @@ pub const ENDED_ORDERS: &str = "order_cancelled order_complete order_expired ord
 pub const GATES: &str = "gate_not_found gate_revoked";
 pub const JOINING: &str = "account_too_new room_not_found sale_ended show_cancelled sold_out \
     verified_account_required";
-pub const LOCKS: &str = "buyer_limit cooling_down guest_has_order outbox_full own_ticket sale_ended \
+pub const LOCKS: &str = "add_on_limit buyer_limit cooling_down guest_has_order outbox_full own_ticket sale_ended \
     sale_not_started sale_suspended seller_banned show_cancelled show_not_published ticket_required \
     too_many_guest_orders too_many_locks too_many_locks_from_address too_many_tickets verified_account_required";
 pub const OUT_OF_STOCK: &str = "ticket_is_listing ticket_resold";

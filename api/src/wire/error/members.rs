@@ -44,7 +44,9 @@ pub(super) fn with_members(error: ApiError, refusal: &Refusal, now_ms: u64) -> A
         | TicketNotEditable { ticket }
         | AlreadyRefunded { ticket }
         | SeatTaken { ticket: Some(ticket) }
-        | Transfer(TransferRefusal::Ticket { ticket, .. }) => error.member("ticketId", ticket),
+        | Transfer(TransferRefusal::Ticket { ticket, .. } | TransferRefusal::AddOnUnavailable { ticket }) => {
+            error.member("ticketId", ticket)
+        }
         LineClosed { ticket } => error.member("ticketId", ticket).retry_after(2),
         RefundFailed { refund } => error.member("refundId", refund),
         RefundTooLarge { left_minor, currency } => {
@@ -112,6 +114,9 @@ pub(super) fn with_members(error: ApiError, refusal: &Refusal, now_ms: u64) -> A
         }
         AllHeld { largest } => error.member("largest", largest).retry_after(5),
         SoldOut { largest } | NoAdjacentSeats { largest } => error.member("largest", largest),
+        AddOnLimit { category, max, held } => {
+            error.member("categoryId", category).member("max", max).member("held", held)
+        }
         BuyerLimit { max, held } => error.member("max", max).member("held", held),
         TicketChanged { order, changes } => {
             let changes = changes.iter().map(|change| {

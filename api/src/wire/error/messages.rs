@@ -29,6 +29,7 @@ pub(super) fn message(refusal: &Refusal) -> String {
         Price(PriceRefusal::LimitTooLow { taken, .. }) => {
             format!("The limit cannot be below the {taken} tickets that are locked or sold at this price")
         }
+        AddOnLimit { max, held, .. } => format!("The limit for this add-on is {max} per buyer, and you have {held}"),
         BuyerLimit { max, held } => format!("The limit for this show is {max} per buyer, and you have {held}"),
         TooMany { what: Bound::Moves, max } => format!("A show can be moved at most {max} times"),
         TooMany { what: Bound::Messages, max } => format!("A show's buyers get at most {max} messages"),

@@ -33,6 +33,34 @@ async fn categories_show_their_days_and_what_the_capacity_leaves() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_add_on_has_its_own_limit_and_end_of_sale() {
+    let ((mut show, [pass, _, _, workshop]), buyer) = (festival(&Client::new().await).await, Client::new().await);
+    let [ticket, add_on] = [&pass, &workshop].map(|id| format!("/categories/{id}"));
+    assert_eq!(show.send("GET", "", Value::Null).await.is(200).body["categories"][3]["buyerLimit"], 8);
+    let one = json!({"ticketsPerBuyerMax": 1});
+    rejected(&show.send("PUT", &ticket, one.clone()).await, 400, "invalid", Some("ticketsPerBuyerMax"));
+    show.send("PUT", &add_on, one).await.is(200);
+    one_of_each(&show, &buyer, &[&pass, &workshop]).await;
+    let another = json!({"categoryId": workshop, "quantity": 1});
+    let limited = show.order(&buyer, another.clone()).await.is(409);
+    assert_eq!(json!([limited.code(), limited.body["max"], limited.body["held"]]), json!(["add_on_limit", 1, 1]));
+
+    let rules = json!({"ticketsPerBuyerMax": null, "saleEndsAt": "2020-01-01T00:00:00Z"});
+    let ended = show.send("PUT", &add_on, rules).await.is(200).body;
+    assert_eq!(json!([ended["ended"], ended["ticketsPerBuyerMax"]]), json!([true, null]));
+    assert_eq!(show.send("PUT", &add_on, ended.clone()).await.is(200).body["version"], ended["version"]);
+    assert_eq!(show.order(&buyer, another).await.code(), "sale_ended");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_order_beyond_a_shared_capacity_learns_the_total() {
+    let ((show, [pass, first, ..]), buyer) = (festival(&Client::new().await).await, Client::new().await);
+    let parties = [&pass, &first].map(|id| json!({"categoryId": id, "quantity": 2}));
+    let full = show.order(&buyer, json!({ "parties": parties })).await.is(409);
+    assert_eq!(json!([full.code(), full.body["together"]]), json!(["sold_out", 3]));
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_import_names_the_line_for_which_a_day_is_full() {
     let (mut show, _) = festival(&Client::new().await).await;
     let list = "barcode,category\n0010001,Pass\n0010002,Second\n0010003,Second\n0010004,First\n";

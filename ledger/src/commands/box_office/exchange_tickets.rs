@@ -8,13 +8,15 @@
 //! - Since version 9, a seat that is both old and new stays as it is, a kept seat stays kept back, and the old tickets
 //!   leave the buyer's request for a refund.
 //! - Since version 11, the old tickets make room in a shared capacity, and an add-on is exchanged only for an add-on.
+//! - Since version 12, add-ons go along with tickets. `exchanged_add_ons.rs` has those rules.
 //!
 //! Stories: "tickets are exchanged", "an exchange is rejected with its reason", "an exchange ends what
 //! belonged to the old tickets".
 
+use super::exchanged_add_ons;
 use super::issue_tickets::{check_open, check_seat, has_room};
 use crate::best_available::shortage;
-use crate::command::{Exchange, ExchangeStock};
+use crate::command::{Exchange, ExchangeFields, ExchangeStock};
 use crate::commands::refunds::refund_lines::check_tickets;
 use crate::entities::{Holding, Order, Permission, RefundCause, Ticket};
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
@@ -31,22 +33,36 @@ pub(crate) fn run<S: Write>(
     caller: &Caller,
     (show, id): (ShowId, OrderId),
     exchange: &Exchange,
+    tagged: &ExchangeFields,
 ) -> Decided {
     let order = entry.order_of_show(caller, (show, id), Permission::Issue)?;
     check_tickets(&exchange.tickets)?;
-    if order.exchanged().len() + exchange.tickets.len() > EXCHANGES_PER_ORDER_MAX {
-        return Err(Refusal::TooMany { what: Bound::Exchanges, max: EXCHANGES_PER_ORDER_MAX as u32 }.into());
-    }
+    check_count(&order, exchange.tickets.len())?;
     check_old(entry, show, (id, &order), &exchange.tickets)?;
     check_date(entry, show, exchange.to)?;
-    let moving = without_staying_seats(entry, show, exchange)?;
-    let exchange = moving.as_ref().unwrap_or(exchange);
+    let (exchange, add_ons) = exchanged_add_ons::split(entry, show, (id, &order), exchange, tagged)?;
+    check_count(&order, exchange.tickets.len() + add_ons.len())?;
+    check_old(entry, show, (id, &order), &add_ons)?;
+    let add_ons = exchanged_add_ons::by_new_category(entry, &add_ons, exchange.to)?;
+    let exchange = without_staying_seats(entry, show, &exchange)?.unwrap_or(exchange);
     if exchange.tickets.is_empty() {
         return unchanged();
     }
-    let new = new_tickets(entry, &order, exchange)?;
-    let pairs: Vec<_> = exchange.tickets.iter().copied().zip(new).collect();
-    Ok(Reply::Order { order: id, version: entry.exchange(id, &pairs, exchange.to)? })
+    let to = exchange.to;
+    // Choosing standing tickets can create them, so only the first part may still be rejected.
+    let along = add_ons.into_iter().map(|(new, tickets)| Exchange { tickets, to, stock: ExchangeStock::Best(new) });
+    let mut pairs = Vec::new();
+    for part in std::iter::once(exchange).chain(along) {
+        pairs.extend(part.tickets.iter().copied().zip(new_tickets(entry, &order, &part)?));
+    }
+    Ok(Reply::Order { order: id, version: entry.exchange(id, &pairs, to)? })
+}
+
+fn check_count(order: &Order, tickets: usize) -> Result<(), Refusal> {
+    if order.exchanged().len() + tickets > EXCHANGES_PER_ORDER_MAX {
+        return Err(Refusal::TooMany { what: Bound::Exchanges, max: EXCHANGES_PER_ORDER_MAX as u32 });
+    }
+    Ok(())
 }
 
 /// Returns the exchange without the seats that are both old and new, or `None` if it stays as it is.

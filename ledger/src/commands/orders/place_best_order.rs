@@ -13,6 +13,7 @@
 //! - Expired locks of other buyers count as live until the sweep has ended them.
 //! - The result is an ordinary order, within the policy's limits and the show's limit for each buyer.
 //! - Since version 11, a category whose days are over sells nothing, and an add-on is chosen only by name.
+//!   Since version 12, an add-on has its own limit for each buyer, and its sale can end early.
 //! - An active waiting room requires a pass once the sale has started.
 //!
 //! Stories: "a party gets the best adjacent seats", "standing tickets are counted", "a buyer has a limit", "prices have

@@ -45,6 +45,7 @@ pub(crate) fn run<S: Write>(
     for show in count_by_show(tickets()).into_keys() {
         entry.check_buyer(show, user, limited_among(show, tickets()))?;
     }
+    entry.check_limits_of_add_ons(user, tickets())?;
     entry.check_limits(user, picks.len() as u32)?;
     entry.apply_code(request.code, &mut quotes)?;
     check_chargeable(&quotes, picks[0].ticket.currency)?;
@@ -132,7 +133,7 @@ fn checked_in_show<S: Write>(
         entry.check_pass(show, user)?;
     }
     if ticket.is_listing() {
-        if ticket.tagged.days.is_some() {
+        if ticket.tagged.days.is_some() && !ticket.is_add_on() {
             entry.check_days_ahead(allocation.category)?;
         }
         return Ok(ticket);

@@ -150,7 +150,7 @@ fn shows_allow<S: Write>(entry: &mut Entry<S>, order: &Order, tickets: &[Ticket]
             return Ok(false);
         }
     }
-    Ok(true)
+    Ok(settle(entry.check_limits_of_add_ons(order.late_buyer(), tickets.iter()))?.is_ok())
 }
 
 /// Records the authorisation. The original application sends `payment:created` only for a paid order, so a voided one

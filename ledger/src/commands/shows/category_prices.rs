@@ -9,7 +9,7 @@
 use crate::command::{PriceTerms, PricedCategory};
 use crate::entities::{Category, CategoryPrice, PriceId, TaxRate};
 use crate::identity::normalised;
-use crate::limits::{PRICE_CODE_CHARS_MAX, TIME_MS_MAX};
+use crate::limits::{CAPACITY_MAX, PRICE_CODE_CHARS_MAX, TIME_MS_MAX};
 use crate::outcome::{Field, PriceRefusal, Refusal};
 use crate::unicode;
 use crate::validate::is_name;
@@ -33,6 +33,11 @@ pub(super) fn with_rules(
         (None, None) => (TaxRate::ZERO, false),
     };
     new.days = priced.map_or(old.and_then(|old| old.days), |priced| priced.days);
+    let add_on = priced.map(|priced| priced.add_on).or(old.map(|old| old.add_on));
+    new.add_on = add_on.filter(|_| new.is_add_on()).unwrap_or_default();
+    if new.add_on.per_buyer_max.is_some_and(|max| !(1..=CAPACITY_MAX).contains(&max)) {
+        return Err(Refusal::Invalid { field: Field::TicketsPerBuyer });
+    }
     check_tax_rate(new.tax_rate)?;
     for (at, (price, before)) in new.prices.iter_mut().zip(before).enumerate() {
         if let Some(before) = before {

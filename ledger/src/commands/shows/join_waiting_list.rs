@@ -47,6 +47,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: CategoryI
     }
     let limited = entry.limited_of(id, quantity)?;
     entry.check_buyer(show, user, limited)?;
+    entry.check_add_on_limits(user, [(id, quantity)])?;
     let policy = &entry.state.meta.policy;
     let max = policy.tickets_per_order_max.min(policy.locks_per_user_max);
     if quantity > max && entry.has(Feature::ServableParties) {

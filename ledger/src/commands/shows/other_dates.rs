@@ -11,7 +11,7 @@
 //! all dates", "a fixed time is the same on all dates".
 
 use crate::command::{DateDetails, PricedCategory};
-use crate::entities::{Category, CategoryPrice, PriceRules, Shift, Show, ShowDetails, ShowExtras};
+use crate::entities::{AddOnRules, Category, CategoryPrice, PriceRules, Shift, Show, ShowDetails, ShowExtras};
 use crate::identity::normalised;
 use crate::limits::TICKETS_PER_BUYER_DEFAULT;
 use crate::show_times::NEVER_BEFORE_MS;
@@ -126,6 +126,15 @@ impl<'a> OtherDate<'a> {
                 None => prices.push(CategoryPrice { rules: self.adapted(&added.rules), ..added.clone() }),
             }
         }
+        let [old, changed, kept] = [was, new, own].map(|category| category.add_on);
+        let add_on = AddOnRules {
+            per_buyer_max: self.value(&old.per_buyer_max, &changed.per_buyer_max, &kept.per_buyer_max),
+            sale_end_offset_ms: self.value(
+                &old.sale_end_offset_ms,
+                &changed.sale_end_offset_ms,
+                &kept.sale_end_offset_ms,
+            ),
+        };
         let merged = Category {
             name: self.value(&was.name, &new.name, &own.name),
             price_minor: self.value(&was.price_minor, &new.price_minor, &own.price_minor),
@@ -134,6 +143,7 @@ impl<'a> OtherDate<'a> {
             tax_rate: self.value(&was.tax_rate, &new.tax_rate, &own.tax_rate),
             code_only: self.value(&was.code_only, &new.code_only, &own.code_only),
             days: self.value(&was.days, &new.days, &own.days),
+            add_on,
             ..own.clone()
         };
         let mut priced = PricedCategory::copy_of(&merged, self.own.currency);

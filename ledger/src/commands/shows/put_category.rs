@@ -76,7 +76,7 @@ pub(crate) fn check<S: Write>(
     let new = with_rules(new, Some(old), priced)?;
     let is_same = (&old.name, old.price_minor, &old.prices, old.by_name_only, old.capacity())
         == (&new.name, new.price_minor, &new.prices, new.by_name_only, new.capacity())
-        && (old.tax_rate, old.code_only, old.days) == (new.tax_rate, new.code_only, new.days);
+        && (old.tax_rate, old.code_only, old.days, old.add_on) == (new.tax_rate, new.code_only, new.days, new.add_on);
     match namesake {
         _ if is_same => Ok(CategoryPut::Same { id: category, version: old.version }),
         Some(category) => Err(Refusal::CategoryExists { category }.into()),
@@ -192,5 +192,6 @@ fn checked(show: ShowId, currency: Currency, new: &NewCategory) -> Result<Catego
         days_changed_ms: None,
         awaiting_transfer: 0,
         share: None,
+        add_on: Default::default(),
     })
 }

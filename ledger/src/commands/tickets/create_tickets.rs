@@ -24,7 +24,7 @@ use crate::validate::{check_delivery, check_details, check_external_id, check_ti
 /// The timing of a ticket whose seller has named no time zone.
 pub(crate) static UNTIMED: Timing = Timing { zone: None, sells_after_start: false };
 pub(crate) static UNTAGGED: TicketFields =
-    TicketFields { sent_by_seller: None, discount: None, days: None, awaits_transfer: None };
+    TicketFields { sent_by_seller: None, discount: None, days: None, awaits_transfer: None, limited_add_on: None };
 
 /// Creates one ticket, and returns it with its version.
 pub(crate) fn run_one<S: Write>(

@@ -75,12 +75,12 @@ impl<S: Write> Entry<'_, S> {
         if organiser == user { Err(Refusal::OwnShow.into()) } else { Ok(()) }
     }
 
-    /// Checks that the days of a category are not over.
+    /// Checks that neither the days of a category nor its own sale are over.
     pub fn check_days_ahead(&mut self, id: CategoryId) -> Result<(), Stop> {
         let now_ms = self.now_ms();
         let category = self.cached.categories.required(self.state, *id.as_bytes())?;
-        let (show, days) = (category.show, category.days);
-        if self.show_required(show)?.is_after_days(days, now_ms) {
+        let (show, category) = (category.show, category.clone());
+        if self.show_required(show)?.has_stopped_selling(&category, now_ms) {
             return Err(Refusal::NotOnSale { show, reason: Closed::Ended }.into());
         }
         Ok(())
@@ -159,6 +159,7 @@ impl<S: Write> Entry<'_, S> {
         self.check_days(show, quantities(), &[])?;
         let limited = quantities().map(|(id, quantity)| self.limited_of(id, quantity)).sum::<Result<u32, _>>()?;
         self.check_buyer(show, user, seats + limited)?;
+        self.check_add_on_limits(user, quantities())?;
         self.check_limits(user, seats + quantities().map(|(_, quantity)| quantity).sum::<u32>())?;
         // Choosing standing tickets can create them, so a code is checked before that.
         for (category, prices) in parties.iter().filter(|_| code.is_some()) {

@@ -3,7 +3,7 @@
 use crate::entities::{Allocation, CategoryKind, CodeId, Holding, PriceId, Show, Stock, StockClass, Ticket};
 use crate::entry::Entry;
 use crate::entry::shows::index_keys;
-use crate::id::{ShowId, TicketId};
+use crate::id::{ID_BYTES, Id, ShowId, TicketId};
 use crate::limits::TIME_MS_MAX;
 use crate::planted::{Bug, at_work};
 use crate::storage::keys::{self, ShowTicketKey};
@@ -20,8 +20,8 @@ pub(crate) struct Footprint {
     pub in_stock: bool,
     pub price_id: Option<PriceId>,
     pub discount: Option<CodeId>,
-    /// An add-on does not count against its buyer's limit.
-    pub is_add_on: bool,
+    /// The show or add-on against whose limit for each buyer it counts. `None` for an add-on from before version 12.
+    pub limited_by: Option<Id>,
     pub awaits_transfer: bool,
 }
 
@@ -40,15 +40,21 @@ impl Footprint {
         };
         let (class, currency, seller) = (ticket.stock_class(), ticket.currency, ticket.seller);
         let key = ShowTicketKey { show, class, currency, price_minor, seller, sale_ends_ms, ticket: id };
+        let add_on = ticket.tagged.limited_add_on.and(ticket.allocation).map(|it| it.category.0);
         Some(Footprint {
             key,
             allocation: ticket.allocation,
             in_stock,
             price_id: ticket.price_id,
             discount: ticket.tagged.discount,
-            is_add_on: ticket.is_add_on(),
+            limited_by: if ticket.is_add_on() { add_on } else { Some(show.0) },
             awaits_transfer: ticket.tagged.awaits_transfer.is_some(),
         })
+    }
+
+    /// Returns the key of the ticket's counter in `Buyers`, if it has one.
+    pub fn buyer_key(&self) -> Option<[u8; 2 * ID_BYTES]> {
+        Some(keys::pair(self.limited_by?, self.allocation?.buyer?.0))
     }
 
     /// Returns the ticket's index row.
@@ -82,11 +88,13 @@ impl Step {
 }
 
 impl<S: Write> Entry<'_, S> {
-    /// Gives a standing ticket the days of its category, when it is locked or sold. They stay while anybody has it.
+    /// Gives a standing ticket the days of its category, when it is locked or sold. They stay while anybody has it,
+    /// and so does the limit against which it counts.
     pub fn mark_days(&mut self, ticket: &mut Ticket) -> Result<(), StoreError> {
         if let Some(allocation) = ticket.allocation.filter(|_| ticket.is_standing()) {
             ticket.tagged.days = self.cached.categories.required(self.state, *allocation.category.as_bytes())?.days;
         }
+        ticket.tagged.limited_add_on = (ticket.is_add_on() && self.has(Feature::AddOnRules)).then_some(());
         Ok(())
     }
 
@@ -106,14 +114,8 @@ impl<S: Write> Entry<'_, S> {
                 Step::Enter => self.state.mark(table, &key)?,
                 Step::Leave => self.state.unmark(table, &key)?,
             }
-            if let Some(buyer) =
-                footprint.allocation.and_then(|allocation| allocation.buyer).filter(|_| !footprint.is_add_on)
-            {
-                step.count(self.cached.buyers.change(
-                    self.state,
-                    keys::pair(footprint.key.show.0, buyer.0),
-                    Some(0),
-                )?);
+            if let Some(key) = footprint.buyer_key() {
+                step.count(self.cached.buyers.change(self.state, key, Some(0))?);
             }
             if let Some((allocation, price)) = footprint.allocation.zip(footprint.price_id)
                 && let Some(taken) = self.price_counter(allocation.category, price)?

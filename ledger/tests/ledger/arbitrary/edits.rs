@@ -59,17 +59,23 @@ pub fn of_categories() -> BoxedStrategy<Command> {
     let category = prop_oneof![4 => (1..3u64).prop_map(|entry| Id::mint(0, SHOW_INDEX + entry, 0)), 1 => id()];
     let dates = prop::sample::select(vec![Dates::One, Dates::All, Dates::Overwritten]);
     let values = (field(name()), field(decimal()), field(maybe(small())), field(small().prop_map(TaxRate)));
-    let edit = (values, field(any::<bool>()), field(any::<bool>()), field(vec(price(), 0..3)), field(maybe(days())))
-        .prop_map(|((name, price, capacity, tax_rate), by_name_only, code_only, prices, days)| CategoryEdit {
-            name,
-            price,
-            capacity,
-            by_name_only,
-            tax_rate,
-            code_only,
-            prices,
-            days,
-        });
+    let rules = (field(maybe(small())), field(maybe(any::<i64>())));
+    let edit =
+        (values, field(any::<bool>()), field(any::<bool>()), field(vec(price(), 0..3)), field(maybe(days())), rules)
+            .prop_map(|((name, price, capacity, tax_rate), by_name_only, code_only, prices, days, rules)| {
+                CategoryEdit {
+                    name,
+                    price,
+                    capacity,
+                    by_name_only,
+                    tax_rate,
+                    code_only,
+                    prices,
+                    days,
+                    per_buyer_max: rules.0,
+                    sale_end_offset_ms: rules.1,
+                }
+            });
     (show(), category.prop_map(CategoryId), field(number()), dates, edit)
         .prop_map(|(show, category, version, dates, edit)| {
             command(Edit::Category { show, category, version, dates, edit })

@@ -546,7 +546,14 @@ fn priced_category() -> BoxedStrategy<Box<PricedCategory>> {
     (new_category(), small(), any::<bool>(), vec(terms, 2..4), prop::bool::weighted(0.9))
         .prop_map(|(new, rate, code_only, mut terms, fits)| {
             terms.truncate(if fits { new.prices.len() } else { 3 });
-            Box::new(PricedCategory { new, tax_rate: TaxRate(rate), code_only, terms, days: None })
+            Box::new(PricedCategory {
+                new,
+                tax_rate: TaxRate(rate),
+                code_only,
+                terms,
+                days: None,
+                add_on: Default::default(),
+            })
         })
         .boxed()
 }
@@ -688,7 +695,7 @@ fn about_productions() -> BoxedStrategy<Command> {
                 priced,
                 prices,
                 all_dates,
-                tagged: CategoryFields { overwrites, days }
+                tagged: CategoryFields { overwrites, days, add_on: None }
             })
             .boxed(),
         (show(), category(), vec(0..3u32, 0..3))

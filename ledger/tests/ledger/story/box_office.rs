@@ -6,7 +6,7 @@
 //! | `ann: hold s1 "2" [external=…] …` | like `issue`, which also takes an external id |
 //! | `ann: hold s1 "2" external=… replace=true`, `ann: extend_hold o1` | changes of a hold |
 //! | `ann: confirm_hold s1 o1 cash [name=…] [email=…] [external=…] [again=true]`, `ann: release_hold o1 [version=N]` | the end of a hold |
-//! | `ann: exchange s1 o1 t1 t2 to=s2 for="t7 t8"` | an exchange; `for=c2` takes the best of a category |
+//! | `ann: exchange s1 o1 t1 t2 to=s2 for="t7 t8"` | an exchange; `for=c2` takes the best of a category, and `leave=true` leaves add-ons |
 //! | `bob: buyer_name o1 "Bob Miller"` | the name in an order |
 //! | `ann: refund_order s1 o1 [t1 t2] [amount=10]`, `ann: repaid s1 o1`, `ann: relist_refunded s1 o1 t1` | refunds |
 //! | `ann: unpaid s1 o1`, `ann: withdraw_refunds s1 o1 "reason"` | claims that end without money |
@@ -16,8 +16,8 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::command::{
-    Claims, Command, Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, RefundPart,
-    StaffOrder,
+    Claims, Command, Confirmation, Exchange, ExchangeFields, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock,
+    RefundPart, StaffOrder,
 };
 use holdfast_ledger::entities::{IssueMethod, Till};
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId};
@@ -86,8 +86,9 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                     seats.split(' ').map(|name| story.names.id(name).map(TicketId)).collect::<Fallible<_>>()?,
                 ),
             };
+            let tagged = ExchangeFields { leaves_add_ons: arguments.take_key("leave").map(drop) };
             let exchange = Exchange { tickets: tickets(arguments, story)?, to, stock };
-            Command::ExchangeTickets { show, order, exchange, tagged: Default::default() }
+            Command::ExchangeTickets { show, order, exchange, tagged }
         }
         "repaid" => Command::RecordRepaid { show, order },
         "unpaid" => Command::RecordUnpaid { show, order, tagged: Default::default() },

@@ -2,7 +2,7 @@
 //!
 //! | line | edits |
 //! |---|---|
-//! | `ann: edit_category s1 c1 "Early price=10 limit=none" [name=…] [price=…] [capacity=N] [days=2+3\|none\|all] [version=N] [dates=all\|overwritten]` | a category. A price also takes `code=`, `concession=` and `was=`. |
+//! | `ann: edit_category s1 c1 "Early price=10 limit=none" [name=…] [price=…] [capacity=N] [days=2+3\|none\|all] [per_buyer=N] [sale_ends=N] [version=N] [dates=all\|overwritten]` | a category; `sale_ends` is in hours after the start. A price also takes `code=`, `concession=` and `was=`. |
 //! | `ann: edit_ticket t1 [title=…] [price=…] [venue=…] [seat=…] [zone=…] [version=N]`, `ann: edit_next_price t1` | a loose ticket |
 //! | `ann: edit_profile [name=…] [terms=…] [tax_note=…]` | a profile |
 //! | `edit_brand [name=…] [grey=128]` | the branding |
@@ -128,6 +128,8 @@ fn category<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<E
         price: value(arguments, "price")?,
         capacity: removable(arguments, "capacity")?,
         days: arguments.take_key("days").map(super::prices::days).transpose()?,
+        per_buyer_max: removable(arguments, "per_buyer")?,
+        sale_end_offset_ms: removable::<i64>(arguments, "sale_ends")?.map(|hours| hours.map(|it| it * 3_600_000)),
         prices: Some(prices).filter(|prices| !prices.is_empty()),
         ..CategoryEdit::default()
     };

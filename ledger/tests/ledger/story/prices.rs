@@ -61,6 +61,7 @@ fn priced(arguments: &mut Arguments) -> Fallible<PricedCategory> {
         code_only: arguments.take_key("code_only") == Some("true"),
         terms,
         days: arguments.take_key("days").map(days).transpose()?.flatten(),
+        add_on: Default::default(),
     })
 }
 

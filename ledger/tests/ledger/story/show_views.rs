@@ -166,7 +166,7 @@ impl Names {
             NotOnSale { reason: reason @ Closed::NotStarted { .. }, .. } => why(*reason),
             AllHeld { largest } | SoldOut { largest } | NoAdjacentSeats { largest } => format!("largest {largest}"),
             AboveMaxPrice { price_minor, currency } => format!("from {}", money(*price_minor, *currency)),
-            BuyerLimit { max, held } => format!("has {held} of {max}"),
+            BuyerLimit { max, held } | AddOnLimit { max, held, .. } => format!("has {held} of {max}"),
             TicketChanged { changes, .. } => {
                 let change = |it: &holdfast_ledger::entities::TicketChange| {
                     let is_moved = it.before.details.venue != it.after.details.venue;

@@ -46,6 +46,7 @@ pub struct History {
     orders: BTreeMap<OrderId, (UserId, Order)>,
     /// Each show's limit for a buyer, after the last entry.
     limits: BTreeMap<ShowId, u32>,
+    add_on_limits: super::add_ons::Limits,
     /// Every code that was ever valid, by the first ticket of its seat.
     codes: BTreeMap<TicketId, Vec<Code>>,
     /// The tickets whose keys a show knew after the last entry.
@@ -73,6 +74,7 @@ impl History {
         self.check_imports(world, tally)?;
         self.receipts.check(world, tally)?;
         super::days::check(world, tally)?;
+        super::add_ons::check_offers(world)?;
         self.bank_transfers.check(world, tally)?;
         self.version = world.state.meta().version;
         check_capacities(world)
@@ -116,6 +118,7 @@ impl History {
             }
             self.orders.insert(id, (buyer, order));
         }
+        self.add_on_limits.check(world, new.iter().map(|id| &self.orders[id]))?;
         let limit = |(key, show): &(Key, Show)| (ShowId(key.last()), show.tickets_per_buyer_max());
         let earlier = std::mem::replace(&mut self.limits, world.rows(Table::Shows).iter().map(limit).collect());
         for (buyer, show) in locking {

@@ -4,6 +4,7 @@
 //! [`checks`] run after every entry. At the [`ending`], all shows are cancelled, the provider settles what is open, and
 //! everybody is erased. A failure is shrunk to a few commands, which are printed with the names that a story would use.
 
+mod add_ons;
 mod bank_transfers;
 mod checks;
 mod days;

@@ -77,6 +77,21 @@ impl ExchangePage {
         self.alert.is_empty() || self.form_state.has("old", &line.id.to_string())
     }
 
+    /// Says what becomes of add-ons. Empty if the show has none.
+    fn add_on_hint(&self) -> &'static str {
+        let has_own = self.order.unrefunded_tickets().iter().any(|line| line.seat.admits.is_add_on());
+        let sells_some = self.show.categories.iter().any(Category::is_add_on);
+        match (has_own && self.chrome.visit.is_raised, self.target.id != self.show.id) {
+            (true, false) => "Add-ons stay as they are. To exchange one for another add-on, tick only that one.",
+            (true, true) => {
+                "A ticked add-on goes along with the tickets, and becomes the new date’s add-on of the same name. \
+                 The others stay on the old date, also those in the buyer’s other orders."
+            }
+            (false, true) if sells_some => "Add-ons in the buyer’s other orders stay on the old date.",
+            (false, _) => "",
+        }
+    }
+
     fn is_chosen(&self, category: &Category) -> bool {
         self.target.categories.len() == 1 || self.form_state.is("category", &category.id)
     }
@@ -102,7 +117,8 @@ pub async fn save(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Resp
         Some(_) => json!({ "showId": target.to, "ticketIds": seats }),
         None => json!({ "showId": target.to, "categoryId": sent.all("category").next() }),
     };
-    let body = json!({ "ticketIds": Vec::from_iter(sent.all("old")), "to": to });
+    // The form has asked about each add-on.
+    let body = json!({ "ticketIds": Vec::from_iter(sent.all("old")), "to": to, "leaveAddOns": visit.is_raised });
     let key = form.key_for(&["old", "seat", "ticket", "category"]);
     match visit.api.post(format!("/api{}/exchange", path(&ids)), body).once(&key).send().await {
         Ok(_) => Ok(go(&format!("/sell{}?done=exchange", path(&(target.to, ids.1))))),

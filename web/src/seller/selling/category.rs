@@ -8,6 +8,7 @@ use holdfast_ledger::limits::{CAPACITY_MAX, NAMED_PRICES_MAX};
 use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
+use super::add_on;
 use super::all_dates::{self, AllDates};
 use super::days::{self, DAYS};
 use super::price_rows::{PREVIOUS, PriceRow, name_fields};
@@ -70,6 +71,10 @@ impl CategoryPage {
         )
     }
 
+    fn add_on_limit_hint(&self) -> String {
+        format!("Leave it empty for the event’s limit of {}.", self.show.tickets_per_buyer_max.unwrap_or_default())
+    }
+
     /// Returns the rows that are filled in, and a few empty ones.
     fn rows(&self) -> Vec<PriceRow> {
         let is_used = |row: &PriceRow| row.members().iter().any(|(_, field)| !self.form_state.value(field).is_empty());
@@ -122,6 +127,7 @@ fn form_state_of(show: &Show, category: &Category, sent: &Form) -> FormState {
         ("taxRate".into(), category.tax_rate.clone()),
     ];
     values.extend(days::values(category.days.as_deref()));
+    values.extend(add_on::values(show, category));
     let names: Vec<&str> = category.prices.iter().map(|named| named.name.as_str()).collect();
     for (row, named) in sent.rows_of(PREVIOUS, &names, NAMED_PRICES_MAX).into_iter().zip(&category.prices) {
         values.extend(PriceRow::at(row).values(show, named));
@@ -181,6 +187,7 @@ fn body_of(form: &Form, show: &Show, category: Option<&Category>) -> Result<Valu
         if let Some(days) = days::read(form)? {
             body[DAYS] = days;
         }
+        add_on::add_to(&mut body, form, show, category)?;
     }
     Ok(body)
 }
@@ -219,7 +226,7 @@ async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form)
     name_fields(&mut error, form);
     let mut shown = CategoryPage::new(visit, show, category, form.refused(&error), Some(form)).await?;
     let rows = shown.rows();
-    let mut fields = vec!["name", "price", "capacity", "taxRate", DAYS];
+    let mut fields = vec!["name", "price", "capacity", "taxRate", DAYS, add_on::LIMIT, add_on::SALE_END];
     fields.extend(rows.iter().flat_map(|row| row.members().map(|(_, field)| field)));
     if !shown.form_state.errors_beside(&fields).is_empty() {
         shown.alert = refusal_message(&error);

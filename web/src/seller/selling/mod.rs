@@ -1,5 +1,6 @@
 //! The seller's side: putting tickets on sale, changing them, and what has been sold.
 
+mod add_on;
 pub mod all_dates;
 mod bank_terms;
 mod category;

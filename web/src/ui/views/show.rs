@@ -86,7 +86,11 @@ pub struct Category {
     pub capacity: Count,
     /// The numbers of the days on which it admits. `None` for all, and empty for an add-on.
     pub days: Option<Vec<u32>>,
-    /// Whether its last day is over.
+    /// An add-on's own limit for each buyer.
+    pub own_limit: Option<u32>,
+    /// The end of an add-on's own sale.
+    pub sale_ends_at: Option<Moment>,
+    /// Whether its last day or its own sale is over.
     pub has_ended: bool,
     /// If it shares the show's capacity: the tickets that would be free if all locks ended.
     pub unsold: Option<u32>,
@@ -221,6 +225,8 @@ impl From<CategoryView<'static>> for Category {
             capacity: view.capacity.grouped(),
             counts: Counts::of(view.free, view.locked, view.sold),
             days: view.days,
+            own_limit: view.tickets_per_buyer_max,
+            sale_ends_at: view.sale_ends_at,
             has_ended: view.ended == Some(true),
             unsold: view.unsold,
             bank_transfers_left: view.bank_transfers_left,

@@ -2,8 +2,8 @@
 
 use holdfast_ledger::command::Command::*;
 use holdfast_ledger::command::{
-    self, CategoryEdit, ChangeFields, Dates, Exchange, ExchangeStock, Issue, IssueItem, IssueStock, Party, Preference,
-    PricedCategory,
+    self, CategoryEdit, ChangeFields, Dates, Exchange, ExchangeFields, ExchangeStock, Issue, IssueItem, IssueStock,
+    Party, Preference, PricedCategory,
 };
 use holdfast_ledger::entities::{Category, Days, Gate, GateFields, GateSecret, Holding, IssueMethod, Show};
 use holdfast_ledger::id::{CategoryId, ShowId};
@@ -35,6 +35,19 @@ pub const FESTIVALS: Topic = Topic {
             let dates = w.any([Dates::One, Dates::All]);
             Some((staff, command::Edit::Category { show, category, version: None, dates, edit }.into_command()))
         }),
+        step("Edit", 2, |w| {
+            let (staff, show, row) = w.own_show(|it| it.day_count() > 1)?;
+            let (category, _) = w.category(&row, Category::is_add_on)?;
+            let soon_ms = (w.now_ms() + HOUR_MS) as i64 - row.details.starts_ms as i64;
+            let edit = CategoryEdit {
+                per_buyer_max: Some(w.any([None, Some(1), Some(1), Some(2)])),
+                sale_end_offset_ms: Some(w.any([None, None, Some(soon_ms)])),
+                ..none()
+            };
+            let dates = w.any([Dates::One, Dates::All]);
+            Some((staff, command::Edit::Category { show, category, version: None, dates, edit }.into_command()))
+        }),
+        step("ExchangeTickets", 3, move_with_add_on),
         step("PlaceParties", 8, |w| {
             let (show, row) = festival(w)?;
             let party = |(category, quantity)| Party {
@@ -80,6 +93,21 @@ pub const FESTIVALS: Topic = Topic {
         }),
     ],
 };
+
+/// Exchanges the tickets of an order that has an add-on, mostly for another date.
+fn move_with_add_on(w: &World) -> Sent {
+    let (add_on, row) = w.ticket(|it| it.is_add_on() && matches!(it.holding, Holding::Sold { .. }))?;
+    let (show, order) = (row.show?, row.bought_by()?);
+    let own = w.show_of(show)?;
+    let is_other = |it: &Show| it.production() == own.production() && it.details.starts_ms != own.details.starts_ms;
+    let (to, date) = w.show(|it| w.sells(it) && is_other(it)).unwrap_or((show, own.clone()));
+    let (category, _) = w.category(&date, |it| !it.is_add_on() && it.stock.free > 0)?;
+    let mut tickets: Vec<_> = w.order_of(order).kept_lines().map(|line| line.ticket).collect();
+    tickets.retain(|it| *it != add_on || w.one_in(2));
+    let exchange = Exchange { tickets, to, stock: ExchangeStock::Best(category) };
+    let tagged = ExchangeFields { leaves_add_ons: w.one_in(4).then_some(()) };
+    Some((w.staff(row.seller)?, ExchangeTickets { show, order, exchange, tagged }))
+}
 
 fn festival(w: &World) -> Option<(ShowId, Show)> {
     w.show(|it| w.sells(it) && it.day_count() > 1)
