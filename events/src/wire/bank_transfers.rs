@@ -19,6 +19,7 @@ pub enum BankStep {
 crate::same_variants!(holdfast_ledger::entities::BankStep => BankStep: Requested, Rescheduled, Overdue, MoneyRecorded, Repaid);
 
 /// The bank transfer by which an order is paid, or was to be paid.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct BankTransfer {
@@ -26,9 +27,7 @@ pub struct BankTransfer {
     pub reference: String,
     pub pay_by: Time,
     /// The money that has arrived and bought nothing, until staff have repaid it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repayment_due: Option<Price>,
     /// Present if this event is a change of the transfer itself.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub step: Option<BankStep>,
 }

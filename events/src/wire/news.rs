@@ -30,19 +30,19 @@ pub enum NewsKind {
 }
 
 /// News of a delivery names its order, and news of a payout its id and amount.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct UserNews {
     pub kind: NewsKind,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub order_id: Option<OrderId>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub payout_id: Option<PayoutId>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<Price>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<CurrencyCode>")]
     pub currency: Option<Currency>,
 }

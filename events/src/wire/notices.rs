@@ -28,6 +28,7 @@ pub struct OwedSum {
 }
 
 /// `notice:created`: news about a show for one payer or holder, or of a cancellation for one waiting party.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Notice {
@@ -43,7 +44,7 @@ pub struct Notice {
     #[schemars(with = "IdText")]
     pub user_id: UserId,
     /// One of the orders that the user has paid for. Absent if they only hold tickets, and in a reminder.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub order_id: Option<OrderId>,
     /// Whether all orders behind the user's tickets cost nothing.
@@ -56,7 +57,6 @@ pub struct Notice {
     /// What a cancellation owes the user, for all their orders.
     pub refunds: Vec<OwedSum>,
     /// Present and true if `orderId` is not paid yet, and awaits a bank transfer. Each such order has a notice of its own.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub awaits_bank_transfer: Option<bool>,
 }
 

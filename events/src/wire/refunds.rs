@@ -86,6 +86,7 @@ impl RefundTicket {
 }
 
 /// `refund:*`: a refund after the change.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Refund {
@@ -96,7 +97,7 @@ pub struct Refund {
     #[schemars(with = "IdText")]
     pub order_id: OrderId,
     /// Absent for an order that cost nothing, or that the box office issued.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub payment_id: Option<PaymentId>,
     /// The payer.
@@ -115,15 +116,11 @@ pub struct Refund {
     /// Counts from 0, and rises with each retry under a new idempotency key.
     pub attempt: u32,
     /// The provider's code, if the refund has failed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     /// Present and true if an import has made the change, and the buyer is not told of it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub silent: Option<bool>,
     /// Present and true if it cancels an invoice that was never paid, so that no money has moved.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unpaid: Option<bool>,
     /// Present and true if it undoes an import, so that no money has moved.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undoes_import: Option<bool>,
 }

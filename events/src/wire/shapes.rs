@@ -1,8 +1,13 @@
 //! The OpenAPI schemas of the values in [`payments`](super::payments) and in the API's other bodies.
 
+use std::borrow::Cow;
+
 use utoipa::openapi::schema::{ObjectBuilder, SchemaFormat, SchemaType, Type};
 use utoipa::openapi::{KnownFormat, RefOr, Schema};
 use utoipa::{PartialSchema, ToSchema};
+
+use super::time::Rfc3339;
+use super::values::Price;
 
 /// An entity's id.
 pub struct EntityId;
@@ -20,9 +25,9 @@ impl PartialSchema for EntityId {
 impl ToSchema for EntityId {}
 
 /// An amount of money. The document gives responses a schema without strings.
-pub struct Amount;
+pub type Amount = Price;
 
-impl PartialSchema for Amount {
+impl PartialSchema for Price {
     fn schema() -> RefOr<Schema> {
         let schema = ObjectBuilder::new()
             .schema_type(SchemaType::Array(vec![Type::String, Type::Number]))
@@ -31,12 +36,16 @@ impl PartialSchema for Amount {
     }
 }
 
-impl ToSchema for Amount {}
+impl ToSchema for Price {
+    fn name() -> Cow<'static, str> {
+        "Amount".into()
+    }
+}
 
 /// An RFC 3339 time.
-pub struct Time;
+pub type Time = Rfc3339;
 
-impl PartialSchema for Time {
+impl PartialSchema for Rfc3339 {
     fn schema() -> RefOr<Schema> {
         ObjectBuilder::new()
             .schema_type(Type::String)
@@ -46,7 +55,11 @@ impl PartialSchema for Time {
     }
 }
 
-impl ToSchema for Time {}
+impl ToSchema for Rfc3339 {
+    fn name() -> Cow<'static, str> {
+        "Time".into()
+    }
+}
 
 /// An ISO 4217 code.
 pub struct CurrencyCode;

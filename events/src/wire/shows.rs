@@ -14,6 +14,7 @@ mirrored! {
 }
 
 /// `show:*`: an organised show after the change.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Show {
@@ -27,27 +28,21 @@ pub struct Show {
     pub status: ShowStatus,
     pub name: String,
     pub venue: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub city: Option<String>,
     /// The street address of the venue.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// The dates of one production share it. Absent below version 7 of the cluster, like `city`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub production_id: Option<ProductionId>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ends_at: Option<Time>,
     /// The IANA name of the venue's time zone.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
     pub starts_at: Time,
     /// Absent if the sale starts when the show is published.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sale_starts_at: Option<Time>,
     pub sale_ends_at: Time,
     /// The most standing tickets on each day, in all categories together.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub capacity: Option<u32>,
     #[schemars(with = "CurrencyCode")]
     pub currency: Currency,
@@ -61,6 +56,7 @@ pub struct NamedPrice {
 }
 
 /// `category:*`: a category of a show after the change. Locks and sales do not change it.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Category {
@@ -77,9 +73,7 @@ pub struct Category {
     #[schemars(with = "CurrencyCode")]
     pub currency: Currency,
     /// The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<u32>>,
     /// Present for a standing category.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub capacity: Option<u32>,
 }

@@ -40,6 +40,7 @@ pub struct TransferTicket {
 }
 
 /// `transfer:*`: a transfer after the change.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Transfer {
@@ -50,13 +51,12 @@ pub struct Transfer {
     #[schemars(with = "IdText")]
     pub sender_id: UserId,
     /// The new holder, if the transfer was accepted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub recipient_id: Option<UserId>,
     pub tickets: Vec<TransferTicket>,
     pub status: TransferStatus,
     /// The reason, if the transfer was cancelled.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<OfferEnd>,
     pub expires_at: Time,
     /// Whether the link of an open transfer is sent by email.
@@ -73,6 +73,7 @@ pub enum ResaleStatus {
 }
 
 /// `resale:*`: a resale after the change.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Resale {
@@ -97,10 +98,8 @@ pub struct Resale {
     pub currency: Currency,
     pub status: ResaleStatus,
     /// The reason, if the resale has ended without a sale.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<OfferEnd>,
     /// The refund that the reseller is owed for the sale. Absent if other refunds return all that they have paid.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund: Option<Price>,
     pub expires_at: Time,
 }

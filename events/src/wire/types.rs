@@ -28,6 +28,7 @@ pub enum TicketStatus {
 }
 
 /// `ticket:created`, `ticket:updated`: the ticket after the change.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Ticket {
@@ -45,29 +46,25 @@ pub struct Ticket {
     #[schemars(with = "IdText")]
     pub user_id: UserId,
     /// The order that has locked or bought it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub order_id: Option<OrderId>,
     pub status: TicketStatus,
     /// The time at which the event begins.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub starts_at: Option<Time>,
     /// The IANA name of the venue's time zone.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
     /// The version of the change that last corrected the ticket's details while a buyer had it. Equal to `version` if
     /// this event is that change.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details_version: Option<u64>,
     /// Present and true after a refund took the ticket back from its buyer, until it is on sale again.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refunded: Option<bool>,
     /// The ticket's show. A show without an organiser has no events of its own.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub show_id: Option<ShowId>,
     /// The ticket's category, if its show has an organiser.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub category_id: Option<CategoryId>,
 }
@@ -124,6 +121,7 @@ pub struct RefundRequest {
 }
 
 /// `order:*`: the order after the change.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Order {
@@ -138,37 +136,27 @@ pub struct Order {
     /// The expiry time of the lock, in ledger time.
     pub expires_at: Time,
     /// The ticket, if the order has exactly one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ticket: Option<OrderTicket>,
     pub tickets: Vec<OrderTicket>,
     #[schemars(with = "CurrencyCode")]
     pub currency: Currency,
     /// The reason, if the order is cancelled.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<CancelReason>,
     /// The money returned so far. In a complete order it is a part of the price.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refunded: Option<Price>,
     /// Present if this event is the buyer's request for a refund, or the decision on it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund_request: Option<RefundRequest>,
     /// Present from `order:completed` on, if the box office has issued the order. It then has no payment.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub method: Option<super::refunds::IssueMethod>,
     /// In `order:refunded`, the refund that has caused it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund: Option<super::refunds::NamedRefund>,
     /// Present and true if staff have placed the order as a hold.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<bool>,
     /// Present and true if an import has made the change, and the buyer is not told of it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub silent: Option<bool>,
     /// The organiser's own id of the order, if they have given one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external_id: Option<String>,
     /// Present once a bank transfer was requested for the order.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bank_transfer: Option<super::bank_transfers::BankTransfer>,
 }
 
@@ -204,6 +192,7 @@ mirrored! {
 }
 
 /// `payment:*`: an attempt to pay, after the change. `payment:created` is the change that completed the order.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Payment {
@@ -219,33 +208,26 @@ pub struct Payment {
     /// The number of the attempt, from 1. 0: a restore has lost the payment, and its money goes back.
     pub attempt: u32,
     /// The provider's id of the charge, for every provider. The name comes from the original application.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stripe_id: Option<String>,
     pub status: PaymentStatus,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<PaymentStep>,
     pub amount: Price,
     #[schemars(with = "CurrencyCode")]
     pub currency: Currency,
     /// The provider's code of a decline or a failed capture.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     /// The money returned so far.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refunded: Option<Price>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund: Option<RefundStatus>,
     /// The provider's code of a failed refund.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund_failure: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dispute: Option<DisputeStatus>,
     /// Why the provider rejects the request, if an operator has to fix the cause.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fault: Option<String>,
 }
 
 /// `user:created`, `user:updated`, `user:banned`: an account after the change, with its id and no personal data.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct User {
@@ -261,15 +243,14 @@ pub struct User {
     /// Tokens with a lower epoch are no longer valid.
     pub epoch: u32,
     /// In `user:tickets_moved`: the order, if only one has moved.
-    #[serde(default, rename = "orderId", skip_serializing_if = "Option::is_none")]
+    #[serde(default, rename = "orderId")]
     #[schemars(with = "Option<IdText>")]
     pub order_id: Option<OrderId>,
     /// In `user:resale_offered`: the show for which the user waits.
-    #[serde(default, rename = "showId", skip_serializing_if = "Option::is_none")]
+    #[serde(default, rename = "showId")]
     #[schemars(with = "Option<IdText>")]
     pub show_id: Option<holdfast_ledger::id::ShowId>,
     /// In `user:notified`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub news: Option<super::news::UserNews>,
 }
 
@@ -312,6 +293,7 @@ mirrored! {
 }
 
 /// `line:*`: a buyer's place in the line for a ticket, after the change.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Place {
@@ -326,14 +308,12 @@ pub struct Place {
     pub user_id: UserId,
     pub status: PlaceStatus,
     /// The expiry time of the offer, in ledger time, if there is one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offered_until: Option<Time>,
     /// The order that locked the ticket, if the place was taken.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub order_id: Option<OrderId>,
     /// The reason, if the place was left.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<LeftReason>,
 }
 

@@ -29,6 +29,7 @@ impl std::fmt::Display for ProviderKind {
 }
 
 /// The cluster state that the payments service needs.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = ServiceDeployment)]
 #[serde(rename_all = "camelCase")]
@@ -44,13 +45,10 @@ pub struct Deployment {
     #[serde(rename = "paymentKeys")]
     pub shop_names: Vec<String>,
     /// The time of the last restore, in seconds since the Unix epoch.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub restored_at: Option<u64>,
     /// After a restore: the time from which the ledger may lack charges, in seconds since the Unix epoch.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub unreconciled_since: Option<u64>,
     /// Always absent.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub last_intent_id: Option<String>,
     /// Whether `GET /api/services/payouts` has anything to do.
     pub has_payout_work: bool,
@@ -63,17 +61,15 @@ pub struct Deployment {
 }
 
 /// What the payments service records.
+#[serde_with::skip_serializing_none]
 #[derive(Default, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct DeploymentRecord {
     /// The service's provider. It can replace only a less real one: the sandbox, or Stripe in test mode.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<ProviderKind>,
     /// The lineage whose ledger was reconciled with the provider's charges.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reconciled: Option<u16>,
     /// What the provider's rate limit allows the service; 0: no limit. Waiting rooms let no more people in.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub payments_per_second: Option<u32>,
 }
 
@@ -91,13 +87,12 @@ pub struct InstanceHeartbeat {
 }
 
 /// An instance's position. `rank` and `count` are absent while the leader does not know all instances yet.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 pub struct InstancePosition {
     /// From 0, and below `count`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub rank: Option<u32>,
     /// The instances that are alive.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
     /// All instances can stand by, so the first one takes all payments.
     #[serde(rename = "hasStandbys")]

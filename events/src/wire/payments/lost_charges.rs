@@ -9,7 +9,7 @@ use utoipa::ToSchema;
 use super::row::ChargeBalance;
 use crate::wire::Price;
 use crate::wire::journal::{ChargeReport, Journal};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 use crate::wire::time::{Rfc3339, rfc3339};
 use crate::wire::types::DisputeStatus;
 
@@ -34,13 +34,11 @@ pub struct LostChargeView {
     /// The order id on the charge. The ledger may not have this order.
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
-    #[schema(value_type = Amount)]
     pub amount: Price,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     pub status: StatusName,
     /// The part of `amount` that has not gone back, and is not on its way.
-    #[schema(value_type = Amount)]
     pub left: Price,
     #[schema(value_type = ChargeBalance, required = true)]
     pub balance: Option<ChargeBalance>,
@@ -58,7 +56,6 @@ pub struct LostChargeView {
     /// Present and true if it is being refunded, and the provider has all its refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub awaits_provider: Option<bool>,
-    #[schema(value_type = Time)]
     pub found_at: Rfc3339,
     /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
     /// Present from the first refund or dispute on.

@@ -10,6 +10,7 @@ use utoipa::ToSchema;
 use super::deployment::ProviderKind;
 use crate::wire::shapes::{CurrencyCode, EntityId};
 
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = PayoutWork)]
 #[serde(rename_all = "camelCase")]
@@ -19,17 +20,16 @@ pub struct Work {
     pub paused: bool,
     pub may_transfer: bool,
     /// After a restore: the time from which transfers may be missing, in seconds since the Unix epoch.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub compare_since: Option<u64>,
     /// The page to which sellers come back from the provider.
     pub return_url: String,
     pub accounts: Vec<AccountTask>,
     pub transfers: Vec<OpenRequest>,
     /// The cursor of the next transfers.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
 }
 
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = PayoutAccountTask)]
 #[serde(rename_all = "camelCase")]
@@ -40,9 +40,7 @@ pub struct AccountTask {
     pub task: RequestId,
     pub email: String,
     /// Present if the seller wants a link.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub country: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     pub account: Option<ConnectedAccount>,
 }

@@ -15,6 +15,7 @@ use crate::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep,
 const CONFIRMED_MS: u64 = 2_000;
 
 /// A payment with all values that the service needs, including the provider's token.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ServicePayment)]
 #[serde(rename_all = "camelCase")]
@@ -31,7 +32,6 @@ pub struct PaymentRow {
     pub status: PaymentStatus,
     /// The next step: `authorize`, `capture`, `void` or `refund`. Absent if there is none. Also absent for a partial
     /// refund, which appears only in `refunds`, because an older service would refund the whole remaining amount.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub next: Option<PaymentStep>,
     pub attempt: u32,
@@ -40,10 +40,8 @@ pub struct PaymentRow {
     pub currency: String,
     /// Opaque. The service sends it back with the authorisation.
     pub fence: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
     /// The page to which the buyer returns after a 3-D Secure challenge, if it is not the order's page in the shop.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub return_url: Option<String>,
     /// The methods that the order is offered, until there is a charge.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -53,23 +51,17 @@ pub struct PaymentRow {
     pub abandoned: bool,
     /// For a voided payment whose money was taken: `true` if that was refunded, and `false` if its refund has failed or
     /// is in progress.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub late_money_refunded: Option<bool>,
     /// A guest's address, until there is a charge. The charge keeps it through a restore.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub guest_email: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub intent_id: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub action_url: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     /// The amount refunded so far.
     #[serde(default)]
     #[schema(required = true)]
     pub refunded_minor: u64,
     /// The state of a requested refund that is not complete: `pending` or `failed`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub refund: Option<RefundStatus>,
     /// The refunds that the ledger requests, oldest first.
@@ -79,22 +71,17 @@ pub struct PaymentRow {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub other_refunds: Vec<RefundRow>,
     /// Present once the payment is captured.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub balance: Option<ChargeBalance>,
     /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
     /// Present from the first refund or dispute on.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     pub journal: Option<Journal>,
     /// The provider's error code, if the refund failed.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub refund_failure: Option<String>,
     /// `opened`, `won` or `lost`, from the seller's point of view.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub dispute: Option<DisputeStatus>,
     /// The error on our side that blocks the service's requests to the provider.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub fault: Option<String>,
     /// The number of retries of a failed capture or refund. Part of the provider's idempotency keys for those steps.
     #[serde(default)]
@@ -102,7 +89,6 @@ pub struct PaymentRow {
     pub tries: u32,
     /// Ends the provider's idempotency keys of the payment's steps, in place of the id of the service's own key. Absent
     /// for a payment that has begun before cluster version 10.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub key_scope: Option<String>,
     #[serde(default)]
     #[schema(required = true)]
@@ -197,6 +183,7 @@ pub struct Revision {
 }
 
 /// One refund of a payment.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ServiceRefund)]
 #[serde(rename_all = "camelCase")]
@@ -211,7 +198,6 @@ pub struct RefundRow {
     /// Part of the provider's idempotency key.
     pub attempt: u32,
     /// Like the payment's `keyScope`, for the attempts of this refund.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub key_scope: Option<String>,
     pub amount_minor: u64,
     /// One for each line of the order; `null` for a line that the refund does not concern.
@@ -223,10 +209,8 @@ pub struct RefundRow {
     #[schema(value_type = Option<String>)]
     pub channel: RefundChannel,
     /// The provider's id of the refund that was made there for this one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reference: Option<String>,
     /// The cancelled show, if the order has had an exchange, which a restore could lose.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub show_id: Option<ShowId>,
 }
