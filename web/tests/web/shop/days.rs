@@ -1,6 +1,7 @@
 //! The pages of a festival with day tickets and an add-on.
 
 use holdfast_testkit::gates::{Gate, festival, one_of_each};
+use holdfast_testkit::shows::Show;
 use serde_json::json;
 
 use crate::browser::Browser;
@@ -45,6 +46,49 @@ async fn an_organiser_sets_days_and_a_buyer_sees_them() {
     organiser.submit(&edit, &edit, &from_thursday).await.is(400).has("Day tickets count from the first day");
     let calendar = buyer.get(&format!("{wallet}/calendar.ics")).await.is(200);
     calendar.has("DTSTART:20310705T030000Z").has("DTEND:20310706T030000Z");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_exchange_takes_the_ticked_add_ons_along() {
+    let ((organiser, api), (_, mut buyer)) = (Browser::with_client().await, Browser::with_client().await);
+    let (show, [pass, _, _, workshop]) = festival(&api).await;
+    let mut later = Show::draft(&api, json!({"productionId": show.id})).await;
+    let floor = later.category(json!({"name": "Floor", "price": 0, "capacity": 5})).await;
+    later.publish().await;
+    let parties = [&pass, &workshop].map(|id| json!({"categoryId": id, "quantity": 1}));
+    let order = show.order(&buyer, json!({ "parties": parties })).await.is(201);
+    let [ticket, add_on] = [0, 1].map(|at| order.body["tickets"][at]["id"].as_str().unwrap());
+    let action = format!("/sell/shows/{}/orders/{}/exchange", show.id, order.id());
+    let form = format!("{action}?to={}", later.id);
+    let both = [("category", &*floor), ("old", ticket), ("old", add_on)];
+    organiser.get(&form).await.is(200).has("A ticked add-on goes along");
+    organiser.submit(&form, &action, &both).await.is(409).has("no free add-on of the same name");
+
+    later.category(json!({"name": "Workshop", "price": 0, "capacity": 5, "days": []})).await;
+    organiser.submit(&form, &action, &both).await.is(303);
+    let moved = buyer.get(&format!("/api/orders/{}", order.id())).await.is(200).body;
+    assert_eq!([0, 1].map(|at| moved["tickets"][at]["showId"] == later.id), [true; 2]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn resale_offers_name_their_days_and_add_ons() {
+    let ((_, api), (_, mut buyer)) = (Browser::with_client().await, Browser::with_client().await);
+    let (mut show, [_, _, second, workshop]) = festival(&api).await;
+    for id in [&second, &workshop] {
+        show.send("PUT", &format!("/categories/{id}"), json!({"price": 20})).await.is(200);
+    }
+    let parties = [&second, &workshop].map(|id| json!({"categoryId": id, "quantity": 1}));
+    let order = show.order(&buyer, json!({ "parties": parties })).await.is(201);
+    let payment = buyer.pay(&order.id(), "tok_visa").await.is(201).id();
+    buyer.until(&format!("/api/payments/{payment}"), |payment| payment.body["status"] == "captured").await;
+    for ticket in order.body["tickets"].as_array().unwrap() {
+        buyer
+            .post(&format!("/api/tickets/{}/resale", ticket["id"].as_str().unwrap()), json!({"price": 20}))
+            .await
+            .is(201);
+    }
+    let offers = Browser::new().get(&format!("/shows/{}/resale", show.id)).await.is(200);
+    offers.has(", Workshop · Add-on, no admission").has(", Second · ");
 }
 
 #[tokio::test(start_paused = true)]
