@@ -79,7 +79,7 @@ fn packed(parts: &[u8], method: CompressionMethod) -> Vec<u8> {
 fn read(input: &[u8]) -> Outcome {
     let options =
         Options { columns: Columns::Named(Vec::new()), currency: Currency::USD, zone: None, order: None, mark: None };
-    let sheet = file::read(input, None, Limits::TICKET_UPLOAD).map_err(reason)?;
+    let sheet = file::read(input, None, options.currency, Limits::TICKET_UPLOAD).map_err(reason)?;
     let listing = Listing::of(sheet, &options).map_err(reason)?;
     assert!(listing.bodies().count() <= Limits::TICKET_UPLOAD.lines);
     for (line, ticket) in listing.tickets() {

@@ -38,8 +38,10 @@ impl ImportArgs {
     /// Reads the file, and reports the parts that were not read.
     pub(super) fn read_tickets(&self, bytes: &[u8]) -> Result<Listing, Failure> {
         let to_failure = |error: ParseError| self.unreadable(&error);
-        let sheet = file::read(bytes, self.reading.encoding.as_deref(), Limits::LOCAL).map_err(to_failure)?;
-        let listing = Listing::of(sheet, &self.options()?).map_err(to_failure)?;
+        let options = self.options()?;
+        let sheet =
+            file::read(bytes, self.reading.encoding.as_deref(), options.currency, Limits::LOCAL).map_err(to_failure)?;
+        let listing = Listing::of(sheet, &options).map_err(to_failure)?;
         listing.notes.iter().for_each(|text| note(text));
         self.check_columns(&listing)?;
         let unread = listing.unread_columns();

@@ -3,7 +3,6 @@
 use holdfast_ledger::money::{Currency, Decimal, MoneyError};
 
 use super::columns::{Column, key};
-use super::garbled;
 use super::header::Named;
 use super::line::Fault;
 use super::sheet::{Cell, Formatted, Row};
@@ -67,7 +66,6 @@ pub(crate) fn text(cell: &Cell, column: Column) -> Result<Option<String>, ParseE
         let message = format!("“{}” is too long", clipped(&tidy(cell.text()), 20));
         return Err(ParseError { code: "too_long", message });
     }
-    garbled::check(cell.text())?;
     let is_place = matches!(column, Column::Section | Column::Row | Column::Seat | Column::SeatFrom | Column::SeatThru);
     let text = match column {
         // An id is compared byte by byte, also with those of earlier imports. So its number format is ignored.

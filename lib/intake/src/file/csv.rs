@@ -14,7 +14,7 @@ const MARKS: [u8; 4] = *b";\t|,";
 const SAMPLE_LINES: usize = 40;
 
 pub(super) fn read(text: &str, mut budget: Budget) -> Result<Sheet, ParseError> {
-    let mut text = unwrapped(text.replace("\r\n", "\n").replace('\r', "\n"));
+    let mut text = text.replace("\r\n", "\n").replace('\r', "\n");
     let mark = match named_mark(&text) {
         Some((mark, length)) => {
             // The line stays, empty, so that those after it keep their number.
@@ -37,30 +37,6 @@ pub(super) fn read(text: &str, mut budget: Budget) -> Result<Sheet, ParseError> 
         }
     }
     Ok(Sheet { is_split_by_commas: mark == b',', ..Sheet::new(kept, budget) })
-}
-
-/// Returns the text without the quotation marks around whole lines. A spreadsheet that expects a different delimiter
-/// keeps a line in one cell, and saves `a1,"Pit, left",20` as `"a1,""Pit, left"",20"`.
-fn unwrapped(text: String) -> String {
-    let inner = |line: &str| {
-        let inner = line.strip_circumfix('"', '"')?;
-        let is_beside = |mark: u8| {
-            let mark = char::from(mark);
-            inner.contains(&format!("{mark}\"\"")) || inner.contains(&format!("\"\"{mark}"))
-        };
-        let is_wrapped = quoted_length(line) == Some(line.len()) && MARKS.into_iter().any(is_beside);
-        is_wrapped.then(|| inner.replace("\"\"", "\""))
-    };
-    if text.lines().all(|line| inner(line).is_none()) {
-        return text;
-    }
-    let mut unwrapped = String::with_capacity(text.len());
-    for line in text.split('\n') {
-        unwrapped.push_str(inner(line).as_deref().unwrap_or(line));
-        unwrapped.push('\n');
-    }
-    unwrapped.pop();
-    unwrapped
 }
 
 /// Returns the delimiter that a first line such as `sep=;` names, and that line's length. Excel writes and reads it.
@@ -221,16 +197,6 @@ mod tests {
         let nested = "id, title, price\n1, \"Say \"\"hi\"\", twice\", 5\n2, \"open, 6\n";
         assert_eq!(texts(nested)[1].1, ["1", "Say \"hi\", twice", " 5"]);
         assert_eq!(texts(nested)[2].1, ["2", " \"open", " 6"]);
-    }
-
-    #[test]
-    fn a_line_in_quotation_marks_has_its_columns() {
-        let (header, line) = ("id,title,price", "\"a1,\"\"Pit, \"\"\"\"left\"\"\"\"\"\",20\"");
-        for text in [format!("{header}\r\n{line}\r\n"), format!("\"id,\"\"title\"\",price\"\n{line}")] {
-            assert_eq!(texts(&text)[0].1, ["id", "title", "price"], "{text}");
-            assert_eq!(texts(&text)[1], (2, ["a1", "Pit, \"left\"", "20"].map(String::from).to_vec()), "{text}");
-        }
-        assert_eq!(texts("title;price\n\"Pit, left\";20\n\"Say \"\"hi\"\"\";5\n")[2].1, ["Say \"hi\"", "5"]);
     }
 
     #[test]

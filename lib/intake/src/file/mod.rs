@@ -12,7 +12,6 @@ mod csv;
 mod cut;
 pub(crate) mod encoding;
 mod foreign;
-mod garbled;
 pub(crate) mod header;
 mod hidden;
 mod ids;
@@ -34,17 +33,20 @@ pub use encoding::ENCODINGS;
 pub use sheet::{Cell, Formatted, Row, Sheet};
 pub use tickets::{Line, Listing, Options, Ticket};
 
+use holdfast_ledger::money::Currency;
+
 use crate::ParseError;
 
-/// Reads a file's rows. `encoding` is the name of one of [`ENCODINGS`] for a file whose encoding cannot be recognised.
-pub fn read(bytes: &[u8], encoding: Option<&str>, limits: Limits) -> Result<Sheet, ParseError> {
+/// Reads a file's rows. `encoding` is the name of one of [`ENCODINGS`]. Without it, a text file's encoding is guessed
+/// from its letters and from the country of the `currency`.
+pub fn read(bytes: &[u8], encoding: Option<&str>, currency: Currency, limits: Limits) -> Result<Sheet, ParseError> {
     limits.check_file(bytes)?;
     foreign::check(bytes)?;
     let budget = Budget::new(limits);
     if is_workbook(bytes) {
         return workbook::read(bytes, budget, None);
     }
-    let (text, note) = encoding::decode(bytes, encoding)?;
+    let (text, note) = encoding::decode(bytes, encoding, currency)?;
     let mut sheet = csv::read(&text, budget)?;
     sheet.notes.extend(note);
     Ok(sheet)

@@ -36,10 +36,12 @@ pub fn read(bytes: &[u8], currency: Currency, options: &Options, limits: Limits)
     // Byte order marks, and the zero bytes of UTF-16.
     let first = bytes.iter().find(|byte| byte.is_ascii_graphic());
     let mut plan = if first == Some(&b'{') {
-        let (text, _) = encoding::decode(bytes, options.encoding.as_deref())?;
-        json::read(&text, currency, options.front, Budget::new(limits))?
+        let (text, note) = encoding::decode(bytes, options.encoding.as_deref(), currency)?;
+        let mut plan = json::read(&text, currency, options.front, Budget::new(limits))?;
+        plan.notes.extend(note);
+        plan
     } else {
-        table::read(file::read(bytes, options.encoding.as_deref(), limits)?, currency, options)?
+        table::read(file::read(bytes, options.encoding.as_deref(), currency, limits)?, currency, options)?
     };
     if plan.segments.is_empty() && plan.faults.is_empty() {
         return Err(ParseError { code: "empty", message: "The plan has no seats".into() });

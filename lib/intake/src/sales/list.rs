@@ -15,7 +15,7 @@ use crate::text::clipped;
 
 /// Reads a file. An error is about the file as a whole, and the faults of its lines are in the list.
 pub fn read(bytes: &[u8], run: &Run, options: &Options, limits: Limits) -> Result<SalesList, ParseError> {
-    let usual = file::read(bytes, options.encoding.as_deref(), limits)?;
+    let usual = file::read(bytes, options.encoding.as_deref(), run.currency, limits)?;
     let better = better_sheet(bytes, &usual, options, limits)?;
     let sheet = better.as_ref().unwrap_or(&usual);
     let options = with_barcode_column(sheet, options)?;

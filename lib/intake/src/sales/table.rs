@@ -1,5 +1,7 @@
 //! The columns of a list of sales, for a person to check and to change.
 
+use holdfast_ledger::money::Currency;
+
 use super::barcodes;
 use super::fields::{Edition, Field};
 use super::header::Header;
@@ -46,8 +48,8 @@ fn header_line(rows: &[Row]) -> Result<u64, ParseError> {
 impl Table {
     /// Reads a file by the encoding, the sheet and the header's line in `options`. Without a chosen sheet, it takes one
     /// that has their barcode.
-    pub fn open(bytes: &[u8], options: &Options, limits: Limits) -> Result<Table, ParseError> {
-        let usual = file::read(bytes, options.encoding.as_deref(), limits)?;
+    pub fn open(bytes: &[u8], currency: Currency, options: &Options, limits: Limits) -> Result<Table, ParseError> {
+        let usual = file::read(bytes, options.encoding.as_deref(), currency, limits)?;
         let mut sheet = better_sheet(bytes, &usual, options, limits)?.unwrap_or(usual);
         if let (Some(sample), None, [_, _, ..]) = (&options.sample_barcode, &options.sheet, &sheet.names[..])
             && !barcodes::is_in(&sheet.rows, sample)

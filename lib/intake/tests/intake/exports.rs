@@ -2,6 +2,7 @@
 
 use holdfast_intake::file::Limits;
 use holdfast_intake::sales::{Field, Options, SalesList, Table, shows_sales};
+use holdfast_ledger::money::Currency;
 
 use crate::book::{BOOK, row, sheet, workbook};
 use crate::sales::{read, read_with, tickets};
@@ -145,7 +146,7 @@ fn a_file_that_was_accepted_without_a_column_still_is_and_gets_a_warning() {
 #[test]
 fn a_table_chooses_only_what_differs() {
     let file = b"Order,Ticket Full Name,Host,Scan\n7,Bo,Ada,AB1\n7,Cy,Ada,AB2\n";
-    let table = Table::open(file, &Options::default(), Limits::PLAN_UPLOAD).expect("a table");
+    let table = Table::open(file, Currency::USD, &Options::default(), Limits::PLAN_UPLOAD).expect("a table");
     assert_eq!(table.values(3), ["AB1", "AB2"]);
     assert_eq!(table.choose(&table.usual()).expect("options").1.columns, []);
     let wanted = [Some(Field::Order), Some(Field::Name), Some(Field::BuyerName), None];

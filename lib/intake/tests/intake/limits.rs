@@ -1,6 +1,7 @@
 //! Small files that would take much memory or time. Each is rejected while it is read, with the limit that it exceeds.
 
 use holdfast_intake::file::{self, Limits, Listing};
+use holdfast_ledger::money::Currency;
 
 use crate::book::{BOOK, SHEET, row, sheet, with_parts};
 use crate::outcome::options;
@@ -10,7 +11,8 @@ const SMALL: Limits = Limits { file_bytes: 100_000, lines: 1_000, cells: 20_000,
 
 #[track_caller]
 fn assert_rejected(bytes: &[u8], limit: &str) {
-    let error = file::read(bytes, None, SMALL).and_then(|sheet| Listing::of(sheet, &options())).unwrap_err();
+    let error =
+        file::read(bytes, None, Currency::USD, SMALL).and_then(|sheet| Listing::of(sheet, &options())).unwrap_err();
     assert_eq!(error.code, "too_large", "{error}");
     assert!(error.message.contains(limit), "{error}");
 }
@@ -31,9 +33,9 @@ fn a_shared_string_is_charged_for_every_cell() {
 fn reading_stops_at_the_first_line_too_many() {
     assert_rejected(&with_parts(&[(SHEET, &repeated("<c><v>5</v></c>", 1_100))]), "more than 1000 lines");
     let lines = |count: usize| format!("title,price\n{}", "a,1\n".repeat(count));
-    assert!(file::read(lines(1_100).as_bytes(), None, SMALL).is_err());
+    assert!(file::read(lines(1_100).as_bytes(), None, Currency::USD, SMALL).is_err());
     assert_rejected(lines(1_001).as_bytes(), "more than 1000 lines");
-    let sheet = file::read(lines(1_000).as_bytes(), None, SMALL).unwrap();
+    let sheet = file::read(lines(1_000).as_bytes(), None, Currency::USD, SMALL).unwrap();
     assert_eq!(Listing::of(sheet, &options()).unwrap().tickets().count(), 1_000);
 }
 
@@ -53,7 +55,7 @@ fn a_wide_text_file_is_rejected_at_its_first_line() {
     );
     // Spreadsheets write the separators of columns that are formatted and empty.
     let padded = format!("title,price{0}\nSeat,5{0}\n", ",".repeat(16_000));
-    let sheet = file::read(padded.as_bytes(), None, SMALL).unwrap();
+    let sheet = file::read(padded.as_bytes(), None, Currency::USD, SMALL).unwrap();
     assert_eq!(Listing::of(sheet, &options()).unwrap().tickets().count(), 1);
 }
 

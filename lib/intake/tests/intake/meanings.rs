@@ -2,6 +2,7 @@
 
 use holdfast_intake::file::Limits;
 use holdfast_intake::sales::{Field, Options, Proposal, SalesList, Status, Table, left_out_but_known};
+use holdfast_ledger::money::Currency;
 
 use crate::book::{BOOK, row, sheet, workbook};
 use crate::sales::{read, read_with, tickets};
@@ -184,7 +185,8 @@ fn a_table_finds_a_header_whose_names_are_not_known() {
     let lines = "Ada,Ticket,K1001,Bo\nCy,Ticket,K1002,Di\n";
     for (above, line) in [("Event,Hamlet\nNimi,Laji,Koodi,Nimi\n", 2), (",Laji,Koodi,Nimi\n", 1), ("", 0)] {
         let file = format!("{above}{lines}");
-        let table = Table::open(file.as_bytes(), &Options::default(), Limits::PLAN_UPLOAD).expect("a table");
+        let table =
+            Table::open(file.as_bytes(), Currency::USD, &Options::default(), Limits::PLAN_UPLOAD).expect("a table");
         assert_eq!(table.header_line(), line);
         let (_, options) = table.choose(&[None, None, Some(Field::Barcode), Some(Field::Name)]).expect("options");
         assert_eq!(tickets(&read_with(file.as_bytes(), &options)), ["0||K1001|Bo||0", "0||K1002|Di||0"], "{above}");
@@ -197,7 +199,7 @@ fn a_table_takes_the_sheet_with_the_barcode() {
     let (orders, codes) = (of(["Ada", "T17"]), of(["Bo", "K1001"]));
     for file in [workbook(BOOK, [&orders, &codes]), workbook(BOOK, [&codes, &orders])] {
         let scanned = Options { sample_barcode: Some("K1001".into()), ..Options::default() };
-        let table = Table::open(&file, &scanned, Limits::PLAN_UPLOAD).expect("a table");
+        let table = Table::open(&file, Currency::USD, &scanned, Limits::PLAN_UPLOAD).expect("a table");
         let (_, options) = table.choose(&[Some(Field::Name), Some(Field::Barcode)]).expect("options");
         assert_eq!(tickets(&read_with(&file, &options)), ["0||K1001|Bo||0"]);
     }

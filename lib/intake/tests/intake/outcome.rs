@@ -18,7 +18,7 @@ pub fn options() -> Options {
 }
 
 pub fn read_with(bytes: &[u8], options: &Options) -> Result<Listing, ParseError> {
-    Listing::of(file::read(bytes, None, Limits::TICKET_UPLOAD)?, options)
+    Listing::of(file::read(bytes, None, options.currency, Limits::TICKET_UPLOAD)?, options)
 }
 
 /// Returns the good tickets. The zone is left out: a program may write one moment with any offset.

@@ -62,16 +62,6 @@ fn a_guarded_formula_is_read_back_as_it_was_typed() {
 }
 
 #[test]
-fn letters_in_a_wrong_encoding_are_rejected() {
-    let wrong = |text: &str| read(&format!("title,price,venue\n{text}\nOper,20,Köln\n"));
-    for garbled in
-        ["BjÃ¶rk,20,Bonn", "Gala,20,MÃ¼nchen", "M√∂tley Cr√ºe,20,Bonn", "Donâ€™t,20,Bonn", "Bj\u{fffd}rk,20,Bonn"]
-    {
-        assert_eq!(wrong(garbled), (vec!["Oper".to_string()], vec![(2, "encoding")]), "{garbled}");
-    }
-}
-
-#[test]
 fn dates_with_day_and_month_swapped_are_rejected() {
     let read = |dates: &[&str]| {
         let lines = dates.iter().map(|date| ["Proms", "=20", "London", *date]);

@@ -85,6 +85,10 @@ fn a_slip_of_the_keyboard_is_rejected() {
         ("a comma that cuts the price", CONCERTS.replace("45.50", "45,50")),
         ("a venue without quotation marks", CONCERTS.replace('"', "")),
         ("a quotation mark that stays open", CONCERTS.replacen("Berlin\"", "Berlin", 1)),
+        (
+            "a line that was quoted twice",
+            CONCERTS.replace('"', "\"\"").replace("\nn", "\n\"n").replace(":30\n", ":30\"\n"),
+        ),
         ("a letter for a digit", CONCERTS.replace("45.50", "45.5O")),
         ("another currency beside the price", CONCERTS.replace("45.50", "$45.50")),
         ("a day that does not exist", CONCERTS.replace("07-25", "02-30")),

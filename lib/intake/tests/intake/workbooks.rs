@@ -1,12 +1,13 @@
 //! Excel workbooks: numbers, dates, merged cells, and what people hide in them.
 
 use holdfast_intake::file::{self, Limits, Listing};
+use holdfast_ledger::money::Currency;
 
 use crate::book::{BOOK, formatted, row, sheet, workbook};
 use crate::outcome::options;
 
 fn read(book: &str, sheets: [&str; 2]) -> Listing {
-    let sheet = file::read(&workbook(book, sheets), None, Limits::TICKET_UPLOAD).expect("a workbook");
+    let sheet = file::read(&workbook(book, sheets), None, Currency::USD, Limits::TICKET_UPLOAD).expect("a workbook");
     Listing::of(sheet, &options()).expect("tickets")
 }
 
@@ -84,7 +85,8 @@ fn hidden_rows_are_not_for_sale() {
     let read = of_rows("", &[header, line(2, hidden), row(3, "", &["", "=25"])], merged);
     assert_eq!(read.tickets().map(|(line, ticket)| (line, ticket.title.as_str())).collect::<Vec<_>>(), [(3, "Gala")]);
     let all = sheet("", &[row(1, hidden, &["Titel", "Preis"]), line(2, hidden)], "");
-    let unread = file::read(&workbook(BOOK, [&sheet("", &[], ""), &all]), None, Limits::TICKET_UPLOAD).unwrap_err();
+    let unread = file::read(&workbook(BOOK, [&sheet("", &[], ""), &all]), None, Currency::USD, Limits::TICKET_UPLOAD)
+        .unwrap_err();
     assert!(unread.message.contains("hides"), "{unread}");
 }
 
@@ -167,7 +169,8 @@ fn with_format(column: &str, format: &str, number: &str) -> Result<String, Strin
     let cell = format!("#{number}");
     let cells = if column == "price" { ["Final", &cell, ""] } else { ["Final", "=20", &cell] };
     let rows = [row(1, "", &["title", "price", "seat"]), row(2, "", &cells)];
-    let sheet = file::read(&formatted(format, &sheet("", &rows, "")), None, Limits::TICKET_UPLOAD).expect("a workbook");
+    let sheet = file::read(&formatted(format, &sheet("", &rows, "")), None, Currency::USD, Limits::TICKET_UPLOAD)
+        .expect("a workbook");
     let ticket = Listing::of(sheet, &options()).expect("tickets").lines.remove(0).ticket;
     let ticket = ticket.map_err(|faults| faults[0].message.clone())?;
     Ok(ticket.seat.unwrap_or_else(|| format!("{} {}", ticket.price.plain(), ticket.price.currency)))

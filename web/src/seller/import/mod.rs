@@ -148,7 +148,9 @@ pub fn posted_file<const MAX: usize>(form: &Form<MAX>) -> Result<Vec<u8>, ParseE
 fn read(form: &ImportForm) -> Result<Listing, ParseError> {
     let bytes = posted_file(form)?;
     let options = options(form)?;
-    Listing::of(file::read(&bytes, Some(form.get("encoding")), Limits::TICKET_UPLOAD)?, &options)
+    // Pasted lines are Unicode already.
+    let encoding = (!form.get(FILE).is_empty()).then_some(form.get("encoding"));
+    Listing::of(file::read(&bytes, encoding, options.currency, Limits::TICKET_UPLOAD)?, &options)
 }
 
 fn options(form: &ImportForm) -> Result<Options, ParseError> {

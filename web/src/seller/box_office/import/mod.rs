@@ -210,7 +210,8 @@ pub async fn send(
     let mut shown = ImportPage::new(&visit, &id, form.clone()).await?;
     if !shown.is_undo() {
         let categories: Vec<_> = shown.show.categories.iter().map(|it| (it.id.clone(), it.name.clone())).collect();
-        shown.reading = off_thread(&pages, &visit, move || Reading::of(&form, &categories)).await?;
+        let currency = shown.show.currency.parse().map_err(|_| PageError::ours())?;
+        shown.reading = off_thread(&pages, &visit, move || Reading::of(&form, currency, &categories)).await?;
     }
     let path = format!("/api{}/issue/file?check={}", shown.show.path(), !shown.is_confirmed());
     match visit.api.post(path, shown.body()).json::<ImportProgress>().await {

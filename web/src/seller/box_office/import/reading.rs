@@ -9,6 +9,7 @@ use holdfast_intake::file::Limits;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::sales::{Field, OTHER_WORDS, Options, Status, Table};
 use holdfast_ledger::identity::normalised;
+use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -158,7 +159,7 @@ fn meanings(field: Option<Field>, header: &str, word: &str, categories: &Categor
 
 impl Reading {
     /// The API says why a file cannot be read.
-    pub fn of(form: &ImportForm, categories: &Categories) -> Reading {
+    pub fn of(form: &ImportForm, currency: Currency, categories: &Categories) -> Reading {
         let given = |name: &str| Some(form.get(name).to_string()).filter(|value| !value.is_empty());
         let options = Options {
             // Pasted lines are Unicode already.
@@ -168,7 +169,7 @@ impl Reading {
             sample_barcode: given("sampleBarcode"),
             ..Options::default()
         };
-        let table = posted_file(form).and_then(|bytes| Table::open(&bytes, &options, Limits::PLAN_UPLOAD));
+        let table = posted_file(form).and_then(|bytes| Table::open(&bytes, currency, &options, Limits::PLAN_UPLOAD));
         table.and_then(|table| Reading::of_table(form, &table, categories)).unwrap_or_else(|_| Reading {
             members: json!({ "sheet": options.sheet, "headerLine": options.header_line }),
             ..Reading::default()
