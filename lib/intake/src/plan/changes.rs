@@ -238,9 +238,14 @@ impl Categories {
     }
 
     fn create(&mut self, name: String, price: Option<u64>) -> Result<usize, Fault> {
-        let Some(price_minor) = price.filter(|_| self.may_create) else {
+        if !self.may_create {
             let message = format!("The show has no category “{name}”. {}", self.choices());
             return Err(fault(Column::Category, "unknown_category", message));
+        }
+        let Some(price_minor) = price else {
+            let message =
+                format!("The price is missing, and the show has no category “{name}” yet. {}", self.choices());
+            return Err(fault(Column::Price, "unknown_category", message));
         };
         if price_minor > PRICE_MINOR_MAX {
             return Err(Fault::of(Column::Price, price::too_large()));

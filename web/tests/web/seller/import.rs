@@ -115,7 +115,9 @@ async fn the_plan_page_asks_about_ambiguous_numbering() {
     let show = draft(&mut organiser, 1).await;
     let page = format!("/sell/shows/{show}/plan");
     let wrong = browser.upload(&page, b"row,seat,category\nA,1,<b>\n").await.is(400);
-    wrong.has("line 2: category: The show has no category “&#60;b&#62;”").has_not("plan-confirm");
+    wrong
+        .has("line 2: price: The price is missing, and the show has no category “&#60;b&#62;”")
+        .has_not("plan-confirm");
     let file = "row,seat,category,price\nA,1,Front,40\nA,3,Front,40\nA,5,Front,40\n";
     let asked = browser.upload(&page, file.as_bytes()).await.is(200).has("Is this what the file means?");
     asked.has("Read as odd-even: 1 3 5").has("Yes, add them like this").has("(a new category): 3 at £40.00");
