@@ -77,9 +77,13 @@ impl<'a> Archive<'a> {
     }
 
     /// Charges the memory that opening the workbook takes, and returns the unpacked size of its largest part. The sizes
-    /// in the archive's directory are not trusted.
+    /// in the archive's directory can reject it, but they may be too low.
     pub fn measure(&mut self, budget: &mut Budget) -> Result<usize, ParseError> {
         let unpacked_max = budget.limits.memory_bytes / 2;
+        let stated = (0..self.0.len()).filter_map(|at| self.0.by_index_raw(at).ok().map(|part| part.size()));
+        if stated.fold(0, u64::saturating_add) > unpacked_max as u64 {
+            return Err(too_large(unpacked_max));
+        }
         let (mut left, mut largest, mut sheets, mut longest_link) = (unpacked_max, 0, 0, 0);
         for at in 0..self.0.len() {
             let mut part = self.0.by_index(at).map_err(|_| incomplete())?.take(left as u64 + 1);
@@ -176,16 +180,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_unpacked_size_is_measured() {
+    fn the_stated_and_the_measured_size_must_both_fit() {
         let mut archive = zip::ZipWriter::new(Cursor::new(Vec::new()));
         archive.start_file("xl/sharedStrings.xml", zip::write::SimpleFileOptions::default()).expect("a part begins");
         archive.write_all(&[b' '; 100_000]).expect("in memory");
         let packed = archive.finish().expect("in memory").into_inner();
         assert!(packed.len() < 1_000);
-        let measure = |memory_bytes| {
+        let measure = |stated: u32, memory_bytes| {
+            // The unpacked size is at byte 24 of the part's entry in the directory.
+            let mut packed = packed.clone();
+            let entry = packed.windows(4).rposition(|magic| magic == b"PK\x01\x02").unwrap();
+            packed[entry + 24..entry + 28].copy_from_slice(&stated.to_le_bytes());
             Archive::open(&packed).unwrap().measure(&mut Budget::new(Limits { memory_bytes, ..Limits::LOCAL }))
         };
-        assert_eq!(measure(199_998).unwrap_err().code, "too_large");
-        assert_eq!(measure(200_000), Ok(100_000));
+        assert_eq!(measure(100_000, 200_000), Ok(100_000));
+        assert_eq!(measure(100_001, 200_000).unwrap_err().code, "too_large");
+        assert!(measure(1, 199_998).is_err());
     }
 }
