@@ -325,6 +325,7 @@ async fn serve_http1(
         .timer(TokioTimer::new())
         .header_read_timeout(limits.head_wait)
         .max_buf_size(HEAD_BYTES_MAX)
+        .max_header_size(HEAD_BYTES_MAX)
         .serve_connection(TokioIo::new(io), client.service());
     if let Err(error) = watcher.watch(connection).await {
         debug!(%peer, %error, "a connection ended early");

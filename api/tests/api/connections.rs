@@ -54,6 +54,16 @@ async fn half_a_head_is_not_waited_for_for_ever() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_head_has_at_most_32_kib() {
+    let (addr, _stop, _) = start(Limits::default()).await;
+    for (bytes, status) in [(32_000, "200"), (33_000, "431"), (40_000, "431")] {
+        let head = format!("GET /livez HTTP/1.1\r\nhost: a\r\nx-long: {}\r\n\r\n", "a".repeat(bytes));
+        let response = send_bytes(&addr, head.as_bytes()).await;
+        assert!(response.starts_with(&format!("HTTP/1.1 {status}")), "{bytes}: {response}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_quiet_minute_closes_no_connection() {
     assert!(Limits::default().head_wait > Duration::from_secs(65), "balancers keep connections for 60 s");
     let (addr, _stop, _) = start(Limits { head_wait: Duration::from_secs(3), ..Limits::default() }).await;
