@@ -176,6 +176,10 @@ async fn cache_behind(balancer: &str) {
         (&rows, "https://other.example", "*", "gzip"),
     ];
     let http = http(WAIT);
+    // The response to a mistyped path is not that of the right one.
+    for (path, status) in [(format!("/embed/de/{show}"), 404), (format!("/embed/de{show}"), 200)] {
+        assert_eq!(http.get(format!("{}{path}", proxy.url)).send().await.expect("a response").status(), status);
+    }
     for (path, origin, allowed, encoding) in cases {
         // Responses with one request id come from a cache.
         let mut last_id = String::new();
