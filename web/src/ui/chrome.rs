@@ -196,6 +196,7 @@ pub async fn finish(State(pages): State<Pages>, mut request: Request, next: Next
 async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     let (method, uri) = (request.method().clone(), request.uri().clone());
     let form_page = super::routes::form_page(&pages, request.extensions(), uri.path());
+    let is_back_office = pages.is_back_office(request.extensions());
     let mut response = next.run(request).await;
     let visit = response.extensions_mut().remove::<Visit>();
     let known = visit.as_ref().filter(|visit| visit.unsure.is_none());
@@ -210,13 +211,14 @@ async fn finished(pages: Pages, request: Request, next: Next) -> Response {
         }
         response = shown;
     }
-    // Wallets in the provider's card form open a pop-up, and report back through its opener.
-    let opener = if policy.is_some() { "same-origin-allow-popups" } else { "same-origin" };
     let headers = response.headers_mut();
     headers.insert(header::CONTENT_SECURITY_POLICY, policy.unwrap_or(HeaderValue::from_static(POLICY)));
     headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("same-origin"));
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    headers.insert("cross-origin-opener-policy", HeaderValue::from_static(opener));
+    // A tab that a site's sandboxed frame has opened loads no page with an opener policy, so buyers' pages have none.
+    if is_back_office {
+        headers.insert("cross-origin-opener-policy", HeaderValue::from_static("same-origin"));
+    }
     // `assets/tickets-worker.js` learns from this that the session of its copies has ended.
     if let Some(visitor) = visitor {
         headers.insert("holdfast-visitor", visitor);

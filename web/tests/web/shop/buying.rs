@@ -209,13 +209,15 @@ async fn a_price_that_no_card_can_pay_is_told_at_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_the_card_form_may_keep_a_wallets_pop_up() {
+async fn only_the_back_office_has_an_opener_policy() {
     let with_key = with_flags([(ShopSetting::PublishableKey, "pk_test_1")]);
     let with_form = Settings { card_script: "https://provider.example/v3/".into(), ..with_key };
     let here = format!("/tickets/{}", a_ticket("Wallet").await);
     let browser = Browser::signed_up().await.0.at_another(&World::shared().await.with(with_form));
     let order = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
-    for (page, policy) in [(&order, "same-origin-allow-popups"), (&here, "same-origin")] {
-        assert_eq!(browser.get(page).await.is(200).headers["cross-origin-opener-policy"], policy, "{page}");
+    // Wallets in the card form report back through their pop-up's opener, and a sandboxed tab loads no such page.
+    for (page, policy) in [(order.as_str(), None), (here.as_str(), None), ("/sell", Some("same-origin"))] {
+        let headers = browser.get(page).await.is(200).headers;
+        assert_eq!(headers.get("cross-origin-opener-policy").map(|it| it.to_str().unwrap()), policy, "{page}");
     }
 }

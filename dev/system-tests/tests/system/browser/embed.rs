@@ -173,14 +173,21 @@ async fn after_errors_the_link_remains_and_the_script_backs_off() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn in_a_site_builders_sandbox_the_links_open_a_new_tab() {
+async fn in_a_site_builders_sandbox_a_row_opens_a_tab_in_which_a_guest_buys() {
     let shop = Storefront::open(1).await;
     let ([page, _], api) = (two_dates(&shop).await, &shop.cluster.urls()[0]);
     let snippet = format!("<a data-holdfast href='{api}{page}'>Tickets</a><script src='{api}/embed.js'></script>");
-    let frame =
-        format!("<iframe sandbox='allow-scripts allow-same-origin allow-popups' srcdoc=\"{snippet}\"></iframe>");
+    let frame = format!(
+        "<iframe sandbox='allow-scripts allow-same-origin allow-forms allow-popups' srcdoc=\"{snippet}\"></iframe>"
+    );
     let browser = visitor(&shop, &own_site(&shop, &frame).await, DESK).await;
     let targets = "[...frames[0].document.links].map((link) => link.target).join()";
     browser.wait_for_script(&format!("return {targets} === '_blank,_blank,_blank'")).await;
+    browser.run("frames[0].document.links[0].click()").await;
+    browser.opened_tab().await;
+    browser.click("#hold").await;
+    browser.fill("Email", "ada@example.com").await;
+    pay(&browser, "tok_visa").await;
+    browser.css("#paid").await;
     browser.close().await;
 }

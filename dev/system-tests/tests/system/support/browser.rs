@@ -151,6 +151,18 @@ impl Browser {
         self.pretend(device).await;
     }
 
+    /// Waits for the tab that the page opens, and uses it from now on.
+    pub async fn opened_tab(&self) {
+        let (opener, started) = (self.client.window().await.expect("a tab"), Instant::now());
+        loop {
+            if let Some(tab) = self.client.windows().await.expect("tabs").into_iter().find(|tab| *tab != opener) {
+                return self.client.switch_to_window(tab).await.expect("the tab");
+            }
+            assert!(started.elapsed() < WAIT, "no tab opens");
+            tokio::time::sleep(LOOK_INTERVAL).await;
+        }
+    }
+
     /// Uses the first tab again.
     pub async fn first_tab(&self) {
         let first = self.client.windows().await.expect("tabs").remove(0);
