@@ -28,14 +28,16 @@ const CLOCK: &str = "window.waits = []; window.blocked = []; const wakers = [], 
 pub(super) async fn own_site(shop: &Storefront, content: &str) -> String {
     let api = &shop.cluster.urls()[0];
     let policy = format!(
-        "default-src 'none'; style-src 'self'; img-src 'self'; script-src {api}; connect-src {api}; \
+        "default-src 'none'; style-src 'self'; img-src 'self'; script-src 'self' {api}; connect-src {api}; \
          require-trusted-types-for 'script'"
     );
     let page = format!(
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">\
          <title>Riverside Players</title><link rel=\"stylesheet\" href=\"/site.css\"><main><h1>Riverside Players</h1>{content}</main>"
     );
+    let script = reqwest::get(format!("{api}/embed.js")).await.expect("a response").text().await.expect("the script");
     let routes = Router::new()
+        .route("/copy.js", get(async || ([(header::CONTENT_TYPE, "text/javascript")], script)))
         .route("/", get(async || ([(header::CONTENT_SECURITY_POLICY, policy)], Html(page))))
         .route("/site.css", get(async || ([(header::CONTENT_TYPE, "text/css")], STYLE)));
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
@@ -189,5 +191,29 @@ async fn in_a_site_builders_sandbox_a_row_opens_a_tab_in_which_a_guest_buys() {
     browser.fill("Email", "ada@example.com").await;
     pay(&browser, "tok_visa").await;
     browser.css("#paid").await;
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_of_the_script_follows_a_link_that_is_drawn_later_changed_and_removed() {
+    let shop = Storefront::open(1).await;
+    let ([first, second], api) = (two_dates(&shop).await, &shop.cluster.urls()[0]);
+    let browser = visitor(&shop, &own_site(&shop, "<script src=\"/copy.js\"></script>").await, DESK).await;
+    let draw = "document.querySelector('main').append(link)";
+    let create =
+        format!("window.link = document.createElement('a'); link.dataset.holdfast = ''; link.href = '{api}{first}'");
+    for (change, page) in [
+        (format!("{create}; {draw}"), first.as_str()),
+        (format!("link.href = '{api}{second}'"), second.as_str()),
+        ("document.querySelector('.holdfast-list').remove()".into(), second.as_str()),
+        ("link.remove()".into(), ""),
+        (draw.into(), second.as_str()),
+    ] {
+        browser.run(&change).await;
+        let rows = "[...document.querySelectorAll('.holdfast-link')].map((row) => row.pathname)";
+        browser
+            .wait_for_script(&format!("return {rows}.length <= 2 && [...new Set({rows})].join() === '{page}'"))
+            .await;
+    }
     browser.close().await;
 }
