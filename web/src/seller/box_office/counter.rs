@@ -117,15 +117,12 @@ impl CounterPage {
         })
     }
 
-    /// Returns the page with what a form has sent, and with the discount of its code.
-    async fn with_sent(mut self, visit: &Visit, form: &Form, mut form_state: FormState) -> Result<Self, PageError> {
-        if let Some(map) = &mut self.map {
-            map.ticked = choice::chosen_seats(form).map(|(ticket, _)| ticket.into()).collect();
-        }
-        let code = form.get("code");
+    /// Returns the page with what was typed, and with the discount of its code.
+    async fn with_typed(mut self, visit: &Visit, mut form_state: FormState) -> Result<Self, PageError> {
+        let code = form_state.value("code").trim().to_string();
         if !code.is_empty() {
             let show: Show =
-                visit.api.get(format!("/api{}{}", self.show.path(), query(&[("code", code)]))).json().await?;
+                visit.api.get(format!("/api{}{}", self.show.path(), query(&[("code", code.as_str())]))).json().await?;
             let problem = match show.discount.as_ref().map(|discount| discount.closed) {
                 Some(None) => None,
                 Some(Some(PriceClosed::Limit)) => Some("This code is used up"),
@@ -134,7 +131,7 @@ impl CounterPage {
             };
             match problem {
                 Some(problem) => form_state.add_error(&PageError::field("code", "invalid", problem)),
-                None => (self.show, self.applied) = (show, code.into()),
+                None => (self.show, self.applied) = (show, code),
             }
         }
         Ok(CounterPage { form_state, ..self })
@@ -198,8 +195,8 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let Query(at) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
     let notice = if at.again { "This form was sent twice. Its tickets were issued once." } else { "" };
     let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(&uri).unwrap_or_default();
-    let form_state = FormState::of_owned(choice::typed(&pairs));
-    ok(&CounterPage { notice, form_state, ..CounterPage::read(&visit, &id, view_of(&pairs), &at.issued).await? })
+    let shown = CounterPage::read(&visit, &id, view_of(&pairs), &at.issued).await?;
+    ok(&CounterPage { notice, ..shown.with_typed(&visit, FormState::of_owned(choice::typed(&pairs))).await? })
 }
 
 /// Returns the reason of a rejection, with the seat that it is about.
@@ -222,9 +219,9 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
     visit.signed_in()?;
     let path = format!("/shows/{}", encoded(&id));
     if !form.get("go").is_empty() {
-        let mut fields = choice::typed(form.fields());
-        fields.extend((form.get("go") == "map").then(|| (staff_seats::ON_MAP.into(), "yes".into())));
-        return Ok(go(&format!("/sell{path}/box-office{}", View::default().query_with(&fields))));
+        let mut view = staff_seats::destination(&form).unwrap_or_default();
+        view.choice.extend(choice::typed(form.fields()));
+        return Ok(go(&format!("/sell{path}/box-office{}", view.query_with(&view.choice))));
     }
     // Staff take the money that the page shows, so they see the total of another code first.
     if form.get("code") != form.get("applied") || !form.get("apply").is_empty() {
@@ -233,7 +230,7 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
             return with_proposal(&visit, &id, &form, alert).await;
         }
         let shown = CounterPage::read(&visit, &id, view_of(form.fields()), "").await?;
-        return ok(&CounterPage { alert: alert.into(), ..shown.with_sent(&visit, &form, form.form_state()).await? });
+        return ok(&CounterPage { alert: alert.into(), ..shown.with_typed(&visit, form.form_state()).await? });
     }
     let issued = match choice::body(&form) {
         Ok(_) if form.get("method").is_empty() && form.get("seats").is_empty() => {
@@ -260,7 +257,7 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
         }
         Err(error) if error.is_correctable() => {
             let shown = CounterPage::read(&visit, &id, view_of(form.fields()), "").await?;
-            let shown = shown.with_sent(&visit, &form, form.refused(&error)).await?;
+            let shown = shown.with_typed(&visit, form.refused(&error)).await?;
             page(error.status, &CounterPage { alert: reason(&visit, &error).await, ..shown })
         }
         Err(error) => Err(error),
@@ -303,7 +300,7 @@ pub async fn admit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
 
 /// Responds with the seats for the numbers of a form.
 async fn with_proposal(visit: &Visit, id: &str, form: &Form, alert: &str) -> Result<Response, PageError> {
-    let shown = CounterPage::read(visit, id, None, "").await?.with_sent(visit, form, form.form_state()).await?;
+    let shown = CounterPage::read(visit, id, None, "").await?.with_typed(visit, form.form_state()).await?;
     match proposal::seats_for(visit, &shown.show, form).await {
         Ok(proposed) => ok(&CounterPage { proposed: Some(proposed), alert: alert.into(), ..shown }),
         Err(error) if error.is_correctable() => {

@@ -27,13 +27,16 @@ struct Target {
     to: String,
     /// Without it, the page offers the best seats of each category.
     view: Option<View>,
+    /// The fields of the tickets that are given back.
+    old: Vec<(String, String)>,
 }
 
 impl Target {
     /// Reads a query or a form.
     fn of(fields: &[(String, String)]) -> Target {
         let to = fields.iter().find(|(name, _)| name == "to").map(|(_, to)| to.clone()).unwrap_or_default();
-        Target { to, view: staff_seats::view_of(fields) }
+        let old = fields.iter().filter(|(name, _)| name == "old").cloned().collect();
+        Target { to, view: staff_seats::view_of(fields), old }
     }
 }
 
@@ -53,7 +56,7 @@ struct ExchangePage {
 }
 
 impl ExchangePage {
-    async fn read(visit: &Visit, ids: &Ids, Target { to, view }: Target) -> Result<ExchangePage, PageError> {
+    async fn read(visit: &Visit, ids: &Ids, Target { to, view, old }: Target) -> Result<ExchangePage, PageError> {
         let show = read_show(visit, &ids.0).await?;
         let order: Order = visit.api.get(format!("/api{}", path(ids))).json().await?;
         let mut dates = coming_dates(visit, &show).await?;
@@ -62,19 +65,21 @@ impl ExchangePage {
         let map = match view {
             Some(mut view) => {
                 view.choice.push(("to".into(), target.id.clone()));
+                view.choice.extend(old.clone());
                 let own = order.unrefunded_tickets().iter().map(|line| line.id.to_string()).collect();
                 let staff = StaffSeats::read(visit, &target, own).await?;
                 Some(SeatMap::for_staff(visit, &target, format!("/sell{}/exchange", path(ids)), view, staff).await?)
             }
             None => None,
         };
-        let (chrome, form_state, key) = (Chrome::new(visit, back_office::ORDERS), FormState::default(), fresh_key());
+        let (chrome, form_state, key) =
+            (Chrome::new(visit, back_office::ORDERS), FormState::of_owned(old), fresh_key());
         Ok(ExchangePage { chrome, show, order, dates, target, map, form_state, key, alert: String::new() })
     }
 
     /// A new form has all tickets ticked.
     fn is_ticked(&self, line: &Line) -> bool {
-        self.alert.is_empty() || self.form_state.has("old", &line.id.to_string())
+        self.alert.is_empty() && self.form_state.is("old", "") || self.form_state.has("old", &line.id.to_string())
     }
 
     /// Says what becomes of add-ons. Empty if the show has none.
@@ -112,6 +117,10 @@ pub async fn show(visit: Visit, Path(ids): Path<Ids>, uri: Uri) -> Result<Respon
 pub async fn save(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
     let sent = form.form_state();
     let target = Target::of(form.fields());
+    if let Some(mut view) = staff_seats::destination(&form) {
+        view.choice.extend(target.old.into_iter().chain([("to".into(), target.to)]));
+        return Ok(go(&format!("/sell{}/exchange{}", path(&ids), view.query_with(&view.choice))));
+    }
     let seats: Vec<String> = chosen_seats(&form).map(|(ticket, _)| ticket.into()).collect();
     let to = match target.view {
         Some(_) => json!({ "showId": target.to, "ticketIds": seats }),
@@ -123,10 +132,7 @@ pub async fn save(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Resp
     match visit.api.post(format!("/api{}/exchange", path(&ids)), body).once(&key).send().await {
         Ok(_) => Ok(go(&format!("/sell{}?done=exchange", path(&(target.to, ids.1))))),
         Err(error) if error.is_correctable() => {
-            let mut shown = ExchangePage::read(&visit, &ids, target).await?;
-            if let Some(map) = &mut shown.map {
-                map.ticked = seats;
-            }
+            let shown = ExchangePage::read(&visit, &ids, target).await?;
             page(error.status, &ExchangePage { form_state: sent, alert: refusal_message(&error), ..shown })
         }
         Err(error) => Err(error),

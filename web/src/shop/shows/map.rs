@@ -18,7 +18,7 @@ use super::open_plan::NumberedSeats;
 use super::overview::{Overview, SECTIONS_MAX, in_list_order};
 use super::plan::{Part, Plan, Seat, Segment};
 use super::plan_cache::{PlanCache, SectionStock, WHOLE_SEATS_MAX, read_plan, read_sections, read_venue};
-use super::staff_seats::StaffSeats;
+use super::staff_seats::{self, StaffSeats};
 use super::unpaid;
 use super::view::View;
 use crate::client::api::encoded;
@@ -132,12 +132,16 @@ impl SeatMap {
             false => None,
         };
         let map = SeatMap::new(show.path(), view, Legend::for_staff(show), &sections, plan, Arc::new(venue))?;
-        Ok(SeatMap { path, is_large: show.seats() > WHOLE_SEATS_MAX, is_open: true, staff: Some(staff), ..map })
+        let mut map = SeatMap { is_large: show.seats() > WHOLE_SEATS_MAX, is_open: true, staff: Some(staff), ..map };
+        let ticked = staff_seats::ticked(&map.view);
+        map.tick(visit, ticked).await;
+        Ok(SeatMap { path, ..map })
     }
 
-    /// Returns whether this page draws seats of a category.
+    /// Returns whether this page draws or lists seats of a category.
     pub fn has_category(&self, id: &str) -> bool {
         self.part().into_iter().flat_map(Part::blocks).any(|block| block.segment.category_id == id)
+            || self.elsewhere.iter().any(|seat| seat.class == id)
     }
 
     /// Returns why staff can tick a seat that is not free.
@@ -223,9 +227,9 @@ impl SeatMap {
         self.ticked = tickets;
     }
 
-    /// Returns whether the page has seats to order.
+    /// Returns whether the page has seats to order. For staff, a list of sections has no form.
     pub fn has_choice(&self) -> bool {
-        self.part().is_some() || !self.elsewhere.is_empty()
+        self.part().is_some() || self.staff.is_none() && !self.elsewhere.is_empty()
     }
 
     /// Returns whether the map shows the seat `lost` as free, or a ticked seat that is taken.
@@ -339,7 +343,7 @@ impl SeatMap {
 
     /// Returns whether the way to another part sends the order form, so that the ticked seats come along.
     fn posts_choice(&self) -> bool {
-        self.is_open && self.has_choice() && self.staff.is_none()
+        self.is_open && self.has_choice()
     }
 
     pub fn next_part(&self) -> Option<usize> {

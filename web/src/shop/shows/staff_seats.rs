@@ -2,8 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use axum::extract::Query;
+use http::Uri;
+
 use super::view::View;
 use crate::client::error::PageError;
+use crate::ui::form::Form;
 use crate::ui::steps;
 use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
@@ -11,7 +15,7 @@ use crate::ui::visit::Visit;
 /// Pages of 100 kept seats of the show that are read.
 const KEPT_PAGES_MAX: usize = 50;
 /// The parameter and the field that say that staff choose on the map.
-pub const ON_MAP: &str = "seats";
+const ON_MAP: &str = "seats";
 
 pub struct StaffSeats {
     /// The tickets of the seats that are kept back.
@@ -51,8 +55,28 @@ impl StaffSeats {
     }
 }
 
-/// Returns the part of the map that a query or a form asks for, if it asks for the map. Its links stay on the map.
+/// Returns the part of the map that a query or a form asks for, if it asks for the map. Its links stay on the map, and
+/// keep the ticked seats.
 pub fn view_of(fields: &[(String, String)]) -> Option<View> {
     let is_on_map = fields.iter().any(|(name, _)| name == ON_MAP || name == "section");
-    is_on_map.then(|| View { choice: vec![(ON_MAP.into(), "yes".into())], ..View::from(fields.to_vec()) })
+    is_on_map.then(|| with_seats(View::from(fields.to_vec()), fields))
+}
+
+/// Returns the part of the map to which a form's button leads, with the form's seats. The button `go` has the value
+/// `map`, followed by the query of the part.
+pub fn destination(form: &Form) -> Option<View> {
+    let uri: Uri = format!("/{}", form.get("go").strip_prefix("map")?).parse().ok()?;
+    let Query(view) = Query::<View>::try_from_uri(&uri).ok()?;
+    Some(with_seats(view, form.fields()))
+}
+
+fn with_seats(view: View, fields: &[(String, String)]) -> View {
+    let seats = fields.iter().filter(|(name, _)| name == "seat").cloned();
+    View { choice: [(ON_MAP.into(), "yes".into())].into_iter().chain(seats).collect(), ..view }
+}
+
+/// Returns the tickets of the seats in a view of the staff. Their values are `TICKET:CATEGORY`.
+pub fn ticked(view: &View) -> Vec<String> {
+    let seats = view.choice.iter().filter(|(name, _)| name == "seat");
+    seats.filter_map(|(_, value)| Some(value.split_once(':')?.0.to_string())).collect()
 }

@@ -121,6 +121,21 @@ async fn the_counter_keeps_its_input_on_the_way_to_the_map_and_counts_add_ons_ap
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_counter_keeps_its_input_and_its_seats_between_sections() {
+    let mut theatre = Theatre::open().await;
+    let circle = json!({"segments": [segment(&theatre.stalls, "Circle", "B", 2)]});
+    assert!(theatre.show.send("POST", "/seats", circle).await.status < 300);
+    let (issue, floor) = (theatre.page("/box-office/issue"), format!("count:{}:", theatre.floor));
+    let stalls = theatre.get("/box-office?section=Stalls").await.has("name=\"go\" value=\"map\"");
+    let seat = format!("{}:{}", theatre.seats[0], theatre.stalls);
+    let typed = [(floor.as_str(), "2"), ("seat", seat.as_str()), ("name", "Ada"), ("go", "map?section=Circle")];
+    let circle = theatre.follow(theatre.organiser.answer(stalls, &issue, &typed).await).await;
+    let circle = circle.has("data-row=\"B\"").has("Also chosen");
+    let issued = WholeForm::of(&circle, "name").send(&theatre.organiser, &[("method", "cash")]).await;
+    theatre.follow(issued).await.has("Issued: 3 tickets · $70.00").has("Ada");
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_counter_sells_seats_and_standing_tickets_in_one_order() {
     let theatre = Theatre::open().await;
     let (issue, floor) = (theatre.page("/box-office/issue"), format!("count:{}:", theatre.floor));
