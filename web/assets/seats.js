@@ -11,6 +11,7 @@ import { seatsLabel, t } from "./texts.js";
 /** The time between polls, and its limit after failures, in milliseconds. */
 const POLL_MS = 3_000;
 const POLL_MS_MAX = 60_000;
+const STANDING = "#order [data-offer]:not(.seated, [data-add-on]) [type=number]";
 /** @type {Record<string, [number, number]>} */
 const ARROWS = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] };
 
@@ -69,6 +70,14 @@ function reportSeats(textContent) {
   box?.scrollIntoView({ block: "nearest" });
 }
 
+/** Returns the show's limit for one buyer, the standing tickets that are chosen, and how far the choice is above the limit. */
+function limit() {
+  const count = Number(document.querySelector("[data-most]")?.getAttribute("data-most") ?? Infinity);
+  const numbers = /** @type {NodeListOf<HTMLInputElement>} */ (document.querySelectorAll(STANDING));
+  const standing = [...numbers].reduce((sum, input) => sum + Math.max(0, input.valueAsNumber || 0), 0);
+  return { count, standing, excess: seatInputs(":checked").length + standing - count };
+}
+
 /**
  * Rejects the tick of one seat too many. The next accepted change ends the report.
  * @param {MouseEvent} event
@@ -76,12 +85,23 @@ function reportSeats(textContent) {
 function limitSeats(event) {
   const seat = /** @type {HTMLInputElement} */ (event.target);
   if (seat.name !== "seat" || event.defaultPrevented) return;
-  const most = Number(document.querySelector("[data-most]")?.getAttribute("data-most") ?? Infinity);
-  const standing = /** @type {NodeListOf<HTMLInputElement>} */ (document.querySelectorAll("#order [data-offer]:not(.seated, [data-add-on]) [type=number]"));
-  const count = Math.max(0, [...standing].reduce((left, input) => left - (input.valueAsNumber || 0), most));
-  const isTooMany = seat.checked && seatInputs(":checked").length > count;
-  if (isTooMany) event.preventDefault();
-  reportSeats(isTooMany ? t("event-choose-at-most-count-seats", { count }) : "");
+  const { count, standing, excess } = limit();
+  if (!seat.checked || excess <= 0) return reportSeats("");
+  event.preventDefault();
+  reportSeats(standing ? t("event-limit-counts-seats-and-standing", { count }) : t("event-choose-at-most-count-seats", { count }));
+}
+
+/**
+ * Lowers a number of standing tickets to what the ticked seats leave.
+ * @param {Event} event
+ */
+function limitStanding(event) {
+  const input = /** @type {HTMLInputElement} */ (event.target);
+  if (!input.matches(STANDING)) return;
+  const { count, excess } = limit();
+  const isTooMany = excess > 0 && seatInputs(":checked").length > 0;
+  if (isTooMany) input.value = String(Math.max(0, (input.valueAsNumber || 0) - excess));
+  reportSeats(isTooMany ? t("event-limit-counts-seats-and-standing", { count }) : "");
 }
 
 /**
@@ -136,6 +156,8 @@ function ownSeats({ target }) {
 export function startSeats() {
   document.addEventListener("keydown", moveBetweenSeats);
   document.addEventListener("click", limitSeats);
+  // The total and the URL must see the lowered number.
+  document.addEventListener("input", limitStanding, { capture: true });
   document.addEventListener("submit", ownSeats);
   if (document.querySelector("[data-free]")) pollSeats(POLL_MS);
 }

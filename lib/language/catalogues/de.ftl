@@ -242,6 +242,7 @@ event-choose-at-most-count-seats =
         [one] Sie können nur { $count } Platz wählen. Wählen Sie ihn ab, um einen anderen zu wählen.
        *[other] Sie können höchstens { $count } Plätze wählen. Wählen Sie einen ab, um einen anderen zu wählen.
     }
+event-limit-counts-seats-and-standing = Sitzplätze und Stehplätze zählen zusammen, und die Höchstzahl pro Person ist { $count }.
 event-only-single-seats-left = Nur noch Einzelplätze
 event-at-most-count-seats = Höchstens { $count } Plätze nebeneinander
 event-only-count-left = Nur noch { $count }

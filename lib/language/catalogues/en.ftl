@@ -239,6 +239,7 @@ event-choose-at-most-count-seats =
         [one] You can choose only { $count } seat. Untick it to choose another.
        *[other] You can choose at most { $count } seats. Untick one to choose another.
     }
+event-limit-counts-seats-and-standing = Seats and standing tickets count together, and the limit for one buyer is { $count }.
 event-only-single-seats-left = Only single seats are left
 event-at-most-count-seats = At most { $count } seats together
 event-only-count-left = Only { $count } left

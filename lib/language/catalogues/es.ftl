@@ -242,6 +242,7 @@ event-choose-at-most-count-seats =
         [one] Solo puedes elegir { $count } asiento. Desmárcalo para elegir otro.
        *[other] Puedes elegir como máximo { $count } asientos. Desmarca uno para elegir otro.
     }
+event-limit-counts-seats-and-standing = Los asientos y las entradas de pie cuentan juntos, y el límite por persona es { $count }.
 event-only-single-seats-left = Solo quedan asientos sueltos
 event-at-most-count-seats = Como máximo { $count } asientos juntos
 event-only-count-left =

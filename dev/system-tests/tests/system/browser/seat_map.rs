@@ -51,8 +51,15 @@ async fn a_buyer_cannot_tick_more_seats_than_the_limit() {
     tick(&browser, &seat('B', 9)).await;
     browser.click("[aria-label=Standing] + [data-step]").await;
     tick(&browser, &seat('B', 9)).await;
-    browser.wait_for("at most 7 seats").await;
+    let together = "count together, and the limit for one buyer is 8";
+    browser.wait_for(together).await;
     assert!(browser.says("8 tickets").await);
+    tick(&browser, &seat('B', 8)).await;
+    for is_too_many in [false, true] {
+        browser.click("[aria-label=Standing] + [data-step]").await;
+        assert!(browser.says("8 tickets").await);
+        assert_eq!(browser.says(together).await, is_too_many);
+    }
     browser.close().await;
 }
 
