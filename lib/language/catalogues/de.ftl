@@ -56,11 +56,7 @@ count-days =
         [one] { $count } Tag
        *[other] { $count } Tage
     }
-page-show-count-tickets =
-    { $count ->
-        [one] { $count } Ticket zeigen
-       *[other] { $count } Tickets zeigen
-    }
+page-show-counted = { $counted } zeigen
 time-left = noch { $time }
 page-another-buyer-more = noch { $time } für jemand anderen reserviert
 page-skip-to-the-content = Zum Inhalt springen

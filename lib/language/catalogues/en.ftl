@@ -57,11 +57,7 @@ count-days =
         [one] { $count } day
        *[other] { $count } days
     }
-page-show-count-tickets =
-    { $count ->
-        [one] Show { $count } ticket
-       *[other] Show { $count } tickets
-    }
+page-show-counted = Show { $counted }
 time-left = { $time } left
 page-another-buyer-more = another buyer has it for { $time } more
 page-skip-to-the-content = Skip to the content

@@ -56,11 +56,7 @@ count-days =
         [one] { $count } día
        *[other] { $count } días
     }
-page-show-count-tickets =
-    { $count ->
-        [one] Ver { $count } entrada
-       *[other] Ver { $count } entradas
-    }
+page-show-counted = Ver { $counted }
 time-left = quedan { $time }
 page-another-buyer-more = otra persona la tiene { $time } más
 page-skip-to-the-content = Saltar al contenido

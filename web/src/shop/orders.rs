@@ -31,8 +31,8 @@ use crate::ui::held::{Held, HeldExt};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::receipt::{in_current_language, printed_request};
 use crate::ui::views::{
-    BankTransferExt, Change, ChangeExt, IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt,
-    RefundExt, SeatExt, Unchanged,
+    BankTransferExt, Change, ChangeExt, Counted, IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment,
+    PaymentExt, RefundExt, SeatExt, Unchanged,
 };
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -210,6 +210,10 @@ impl OrderPage {
     /// Returns whether a ticket is not sent, and its seller is banned or erased.
     fn is_stranded(&self) -> bool {
         self.order.tickets.iter().any(|line| line.seller_gone)
+    }
+
+    fn counted(&self) -> Counted {
+        Counted::of(self.bought.iter().map(|ticket| &ticket.seat))
     }
 
     fn has_only_add_ons(&self) -> bool {

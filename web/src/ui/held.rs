@@ -8,7 +8,7 @@ use holdfast_ledger::show_times::RUNNING_MS;
 use holdfast_printing::{Code, CodeTooLong};
 use serde::Deserialize;
 
-use super::views::{Seat, SeatExt, count_of, when_of};
+use super::views::{Counted, Seat, SeatExt, when_of};
 use super::when::VenueTime;
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
@@ -127,7 +127,7 @@ impl Group {
 
     /// `2 tickets`
     pub fn count(&self) -> String {
-        count_of(&self.seats())
+        Counted::of(self.seats()).label()
     }
 
     pub fn is_used(&self) -> bool {

@@ -8,6 +8,7 @@ use holdfast_api::app::bounded_cache::BoundedCache;
 
 use super::held::{Group, Held, HeldExt};
 use super::reminders::NextShow;
+use super::views::Counted;
 use crate::client::api::Api;
 
 /// Up to this many tickets are read anew for each page.
@@ -40,7 +41,8 @@ impl NextShows {
         let next = |group: &Group| {
             let ((from_ms, until_ms), first) = (group.day_ms()?, group.first());
             let (page, name) = (first.page(), first.name().to_string());
-            (until_ms > now_ms).then_some(NextShow { page, name, count: group.tickets.len(), from_ms, until_ms })
+            let counted = Counted::of(group.tickets.iter().map(|ticket| &ticket.seat));
+            (until_ms > now_ms).then_some(NextShow { page, name, counted, from_ms, until_ms })
         };
         let shows: Arc<[NextShow]> = groups.iter().filter_map(next).take(SHOWS_MAX).collect();
         if groups.iter().map(|group| group.tickets.len()).sum::<usize>() > UNCACHED_TICKETS_MAX {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use holdfast_language::{Message, message};
 
-use super::views::{BankTransferExt, Order, OrderExt, Place, Seat, SeatExt, Standing, Waiting, WaitingExt};
+use super::views::{BankTransferExt, Counted, Order, OrderExt, Place, Seat, SeatExt, Standing, Waiting, WaitingExt};
 use super::when;
 use crate::client::api::Api;
 
@@ -35,8 +35,7 @@ pub struct Reminder {
 pub struct NextShow {
     pub page: String,
     pub name: String,
-    /// The number of tickets.
-    pub count: usize,
+    pub counted: Counted,
     /// The show's day, in milliseconds since the Unix epoch.
     pub from_ms: u64,
     pub until_ms: u64,

@@ -26,7 +26,7 @@ pub use named_price::NamedPrice;
 pub use order::{Line, LineExt, OrderExt, PaymentExt, RefundRequestExt};
 pub use order::{Order, Payment, Unchanged, decline_message, row_label};
 pub use refunds::{OrderRefundsExt, RefundExt};
-pub use seat::{Seat, SeatExt, count_of, when_of};
+pub use seat::{Counted, Seat, SeatExt, when_of};
 pub use show::{Category, Closed, Counts, Show, ShowList, Waiting, WaitingExt};
 pub use ticket::Ticket;
 

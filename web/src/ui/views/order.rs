@@ -7,7 +7,7 @@ use holdfast_events::wire::refunds::{IssueMethod, RefundState};
 use holdfast_events::wire::types::{CancelReason, OrderStatus, RefundStatus};
 use holdfast_language::t;
 
-use super::{BankTransferExt, Seat, SeatExt, count_of, in_one_line, order_number, seats_label, when_of};
+use super::{BankTransferExt, Counted, Seat, SeatExt, in_one_line, order_number, seats_label, when_of};
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::when;
 use crate::ui::when::{MomentExt, VenueTime};
@@ -210,7 +210,7 @@ impl OrderExt for Order {
     }
 
     fn counted(&self) -> String {
-        count_of(&Vec::from_iter(self.tickets.iter().map(|line| &line.seat)))
+        Counted::of(self.tickets.iter().map(|line| &line.seat)).label()
     }
 
     fn title(&self) -> String {

@@ -28,12 +28,25 @@ pub fn when_of(seats: &[&Seat]) -> Option<VenueTime> {
     seat.when()
 }
 
-/// `2 tickets · 1 add-on`
-pub fn count_of(seats: &[&Seat]) -> String {
-    let add_ons = seats.iter().filter(|seat| seat.admits.is_add_on()).count();
-    let tickets = (add_ons < seats.len()).then(|| t!("count-tickets", count = seats.len() - add_ons));
-    let add_ons = (add_ons > 0).then(|| t!("count-add-ons", count = add_ons));
-    in_one_line(&[tickets.unwrap_or_default(), add_ons.unwrap_or_default()])
+/// The numbers of tickets and of add-ons.
+#[derive(Debug, Clone, Copy)]
+pub struct Counted {
+    tickets: usize,
+    pub add_ons: usize,
+}
+
+impl Counted {
+    pub fn of<'a>(seats: impl IntoIterator<Item = &'a Seat>) -> Counted {
+        let (add_ons, tickets): (Vec<&Seat>, Vec<&Seat>) = seats.into_iter().partition(|seat| seat.admits.is_add_on());
+        Counted { tickets: tickets.len(), add_ons: add_ons.len() }
+    }
+
+    /// `2 tickets · 1 add-on`
+    pub fn label(&self) -> String {
+        let tickets = (self.tickets > 0).then(|| t!("count-tickets", count = self.tickets));
+        let add_ons = (self.add_ons > 0).then(|| t!("count-add-ons", count = self.add_ons));
+        in_one_line(&[tickets.unwrap_or_default(), add_ons.unwrap_or_default()])
+    }
 }
 
 pub trait SeatExt {
