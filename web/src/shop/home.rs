@@ -1,6 +1,8 @@
 //! The front page: shows as cards, soonest first, and then the tickets that belong to none. A search finds shows, and
 //! single tickets if no show matches. A shop with one show opens on it.
 
+use std::sync::Arc;
+
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
@@ -12,14 +14,14 @@ use serde::Deserialize;
 use super::catalogue::Catalogue;
 use super::loose::LooseTickets;
 use super::shows::code::BuyersShow;
-use super::shows::organised;
-use crate::client::api::{query, read_or_stale};
+use super::shows::{dates, organised};
+use crate::client::api::{encoded, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::cache::Cached;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::FormState;
 use crate::ui::views::{Card, Show, Ticket};
-use crate::ui::visit::Visit;
+use crate::ui::visit::{Visit, go};
 
 /// Productions or tickets on one page.
 const ROWS: usize = 24;
@@ -41,6 +43,8 @@ struct Search {
     show: String,
     /// The number of cards on earlier pages.
     after: String,
+    /// The id of a show. The page then lists the matching dates of its production.
+    dates_of: String,
 }
 
 impl Search {
@@ -89,6 +93,19 @@ impl Search {
             return Err(PageError::field("until", "invalid", t!("home-last-day-before-first")));
         }
         Ok(())
+    }
+
+    /// Returns the shows that match the words and the prices.
+    async fn catalogue(&self, visit: &Visit) -> Result<Arc<Catalogue>, PageError> {
+        self.check_days()?;
+        let any_price = ("anyPrice", if self.min_price.trim().is_empty() { "" } else { "true" });
+        Catalogue::of(visit, &[self.terms(), vec![any_price]].concat()).await
+    }
+
+    /// Returns those of its shows that match the days and the city, as the dates of their productions.
+    fn productions<'a>(&self, catalogue: &'a Catalogue) -> Vec<Vec<&'a Show>> {
+        let [city, from, until] = self.when_and_where().map(|(_, value)| value);
+        catalogue.productions(city, from, until)
     }
 
     fn is_further(&self) -> bool {
@@ -164,6 +181,9 @@ impl HomePage {
 /// `GET /`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let Query(search) = Query::<Search>::try_from_uri(&uri).unwrap_or_default();
+    if !search.dates_of.is_empty() {
+        return found_dates(&visit, &search).await;
+    }
     let mut form_state = FormState::of(&search.filters());
     match results(&visit, &search).await {
         Ok(Results { only_show: Some(id), .. }) => {
@@ -184,15 +204,25 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     }
 }
 
+/// Responds with the dates behind a card's "N more", or leads to all dates if that show matches no longer.
+async fn found_dates(visit: &Visit, search: &Search) -> Result<Response, PageError> {
+    let (id, catalogue) = (search.dates_of.as_str(), search.catalogue(visit).await?);
+    let productions = search.productions(&catalogue);
+    let Some(all) = productions.iter().find(|dates| dates.iter().any(|date| date.id == id)) else {
+        return Ok(go(&format!("/shows/{}/dates", encoded(id))));
+    };
+    let after = search.after.parse::<usize>().unwrap_or_default().min(all.len());
+    let end = all.len().min(after + ROWS);
+    let next = (end < all.len()).then(|| search.at(&[("datesOf", id), ("after", &end.to_string())]));
+    dates::found(visit, all[0], &all[after..end], next)
+}
+
 async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
     if !search.cursor.is_empty() {
         return tickets(visit, search, &search.show).await;
     }
-    search.check_days()?;
-    let any_price = ("anyPrice", if search.min_price.trim().is_empty() { "" } else { "true" });
-    let catalogue = Catalogue::of(visit, &[search.terms(), vec![any_price]].concat()).await?;
-    let [city, from, until] = search.when_and_where().map(|(_, value)| value);
-    let productions = catalogue.productions(city, from, until);
+    let catalogue = search.catalogue(visit).await?;
+    let productions = search.productions(&catalogue);
     let after: usize = search.after.parse().unwrap_or_default();
     let end = after.saturating_add(ROWS);
     let mut results = match end < productions.len() {
@@ -200,9 +230,9 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
         false => Results { is_cut: catalogue.is_cut, ..after_the_shows(visit, search, productions.is_empty()).await? },
     };
     let card = |dates: &Vec<&Show>| {
-        let first = dates.first().filter(|_| !from.is_empty());
-        let dates_from = first.map(|date| date.starts().iso).unwrap_or_default();
-        Some(Card { dates_from, ..Card::of_production(dates)? })
+        let first = dates.first().filter(|_| search.is_filtered());
+        let found_dates = first.map(|date| search.at(&[("datesOf", date.id.as_str())]));
+        Some(Card { found_dates, ..Card::of_production(dates)? })
     };
     results.cards = productions.iter().skip(after).take(ROWS).filter_map(card).collect();
     results.shows = (!catalogue.is_cut).then(|| productions.iter().map(Vec::len).sum());

@@ -42,7 +42,7 @@ impl Subject {
             Subject::Show(id) => Ok(vec![Show::read(api, &id.to_string()).await?]),
             Subject::Dates(id) => {
                 let show = Show::read(api, &id.to_string()).await?;
-                let response = api.get(dates::path(&show, now_ms, DATES_MAX, (0, ""))).send().await?;
+                let response = api.get(dates::path(&show, now_ms, DATES_MAX, "")).send().await?;
                 dates::listed(&show, now_ms, &response)
             }
             Subject::Organiser(id) => {

@@ -21,14 +21,13 @@ use crate::ui::when::MomentExt;
 const ROWS: &str = "50";
 
 /// Returns those of the next `limit` dates that buyers see, the show itself included, and the cursor of the later ones.
-/// None starts before `from_ms`.
 pub async fn coming(
     visit: &Visit,
     show: &Show,
     limit: &str,
-    (from_ms, cursor): (u64, &str),
+    cursor: &str,
 ) -> Result<(Vec<Show>, Option<String>), PageError> {
-    let path = path(show, visit.now_ms(), limit, (from_ms, cursor));
+    let path = path(show, visit.now_ms(), limit, cursor);
     // Only its organiser's staff see a draft.
     let response: Arc<ApiResponse> = match show.is_draft() {
         true => visit.api.get(path).uncounted().send().await?.into(),
@@ -39,9 +38,9 @@ pub async fn coming(
 
 /// Returns the API's path for the next `limit` dates. They include those that have begun and still sell, unless they sell
 /// for longer after their start than this show.
-pub fn path(show: &Show, now_ms: u64, limit: &str, (from_ms, cursor): (u64, &str)) -> String {
+pub fn path(show: &Show, now_ms: u64, limit: &str, cursor: &str) -> String {
     let selling_ms = show.sale_ends_at.and_then(|end| end.ms()?.checked_sub(show.starts_at.ms()?)).unwrap_or_default();
-    let from = moment::rfc3339(now_ms.saturating_sub(selling_ms).max(from_ms)).unwrap_or_default();
+    let from = moment::rfc3339(now_ms.saturating_sub(selling_ms)).unwrap_or_default();
     let (list, name) = match show.is_organised() {
         true => (format!("/api{}/dates", show.path()), ""),
         false => ("/api/shows".to_string(), show.name.as_str()),
@@ -78,15 +77,13 @@ struct AllDatesPage {
     card: Card,
     /// The path of the next page.
     next: Option<String>,
-    /// The list leaves out earlier dates.
-    begins_later: bool,
+    /// The list has only the dates that a search has found.
+    is_filtered: bool,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Position {
-    /// The earliest start.
-    from: String,
     cursor: String,
 }
 
@@ -94,10 +91,14 @@ struct Position {
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let Query(position) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
     let BuyersShow { show, code } = BuyersShow::read(&visit, &id).await?;
-    let from_ms = moment::read(&position.from, moment::Expected::default()).unwrap_or_default();
-    let (dates, next) = coming(&visit, &show, ROWS, (from_ms, &position.cursor)).await?;
-    let next =
-        next.map(|cursor| format!("{}/dates{}", show.path(), query(&[("from", &position.from), ("cursor", &cursor)])));
+    let (dates, next) = coming(&visit, &show, ROWS, &position.cursor).await?;
+    let next = next.map(|cursor| format!("{}/dates{}", show.path(), query(&[("cursor", &cursor)])));
     let card = Card { dates: cards(&visit, &dates, &code.valid).await, ..Card::of(&show) };
-    ok(&AllDatesPage { chrome: Chrome::new(&visit, "home"), card, next, begins_later: from_ms > 0 })
+    ok(&AllDatesPage { chrome: Chrome::new(&visit, "home"), card, next, is_filtered: false })
+}
+
+/// Responds with dates of a show that a search has found. `next` is the path of the later ones.
+pub fn found(visit: &Visit, show: &Show, dates: &[&Show], next: Option<String>) -> Result<Response, PageError> {
+    let card = Card { dates: dates.iter().map(|date| Card::of(date)).collect(), ..Card::of(show) };
+    ok(&AllDatesPage { chrome: Chrome::new(visit, "home"), card, next, is_filtered: true })
 }

@@ -63,7 +63,7 @@ impl Heading {
         };
         // The page works without the other dates.
         if show.may_have_other_dates
-            && let Ok((mut dates, next)) = dates::coming(visit, show, DATES, (0, "")).await
+            && let Ok((mut dates, next)) = dates::coming(visit, show, DATES, "").await
         {
             dates.retain(|date| date.id != show.id);
             heading.card.dates = dates::cards(visit, &dates, code).await;

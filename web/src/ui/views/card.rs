@@ -4,7 +4,6 @@ use holdfast_language::t;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::show::{Picture, Show};
-use crate::client::api::encoded;
 use crate::ui::money::AmountExt;
 use crate::ui::when::VenueTime;
 
@@ -35,8 +34,8 @@ pub struct Card {
     pub dates: Vec<Card>,
     /// The number of dates beyond those.
     pub more_dates: usize,
-    /// The start of its first date, if a filter has left out earlier ones. Otherwise empty.
-    pub dates_from: String,
+    /// The page with those of its dates that a search has found. `None` without a search.
+    pub found_dates: Option<String>,
 }
 
 impl Card {
@@ -53,7 +52,7 @@ impl Card {
             tag: off.map(|words| Tag { tone: "off", words }).or(scarce),
             dates: Vec::new(),
             more_dates: 0,
-            dates_from: String::new(),
+            found_dates: None,
         }
     }
 
@@ -75,10 +74,7 @@ impl Card {
     /// Returns the page with all its dates. That keeps a code in the query of its path.
     pub fn all_dates(&self) -> String {
         let (page, query) = self.path.split_at(self.path.find('?').unwrap_or(self.path.len()));
-        match self.dates_from.as_str() {
-            "" => format!("{page}/dates{query}"),
-            from => format!("{page}/dates{query}{}from={}", if query.is_empty() { '?' } else { '&' }, encoded(from)),
-        }
+        format!("{page}/dates{query}")
     }
 
     /// Returns whether its dates start at different times of day, so that each has to name its own.

@@ -27,20 +27,21 @@ async fn the_price_filter_finds_a_show_by_any_of_its_tickets() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn more_dates_begin_at_the_filtered_day_and_have_their_own_names() {
+async fn more_dates_keep_to_the_filter_and_have_their_own_names() {
     let (organiser, visitor, mut production) = (Client::new().await, Browser::new(), Value::Null);
-    for day in 10..18 {
+    for day in 10..20 {
         let name = if day == 17 { "Lear, with captions" } else { "Lear" };
-        let details = json!({"name": name, "startsAt": format!("2031-03-{day}T19:30"), "productionId": production});
+        let (starts, city) = (format!("2031-03-{day}T19:30"), if day == 15 { "York" } else { "Learby" });
+        let details = json!({"name": name, "city": city, "startsAt": starts, "productionId": production});
         let mut date = Show::draft(&organiser, details).await;
         production = date.send("GET", "", Value::Null).await.is(200).body["productionId"].clone();
         date.category(json!({"name": "Floor", "price": 5, "capacity": 5})).await;
         date.publish().await;
     }
-    let front = visitor.get("/?from=2031-03-13").await.is(200);
-    let more = front.html.split('"').find(|text| text.contains("/dates?")).expect("a link to more dates");
-    let dates = visitor.get(more).await.is(200).has("Thu 13 Mar").has_not("Wed 12 Mar").has("Earlier dates");
-    dates.has("Lear, with captions");
+    let front = visitor.get("/?from=2031-03-13&until=2031-03-18&city=Learby").await.is(200);
+    let more = front.html.split('"').find(|text| text.contains("datesOf=")).expect("a link to more dates");
+    let dates = visitor.get(&more.replace("&#38;", "&")).await.is(200).has("Thu 13 Mar").has("Tue 18 Mar");
+    dates.has_not("Wed 12 Mar").has_not("Sat 15 Mar").has_not("Wed 19 Mar").has("Lear, with captions").has("All dates");
 }
 
 #[tokio::test(start_paused = true)]
