@@ -210,6 +210,7 @@ from-time = Ab { $time }
 add-on-no-admission = Extra, kein Einlass
 event-add-ons = Extras
 event-add-on-needs-ticket = Ein Extra ist kein Ticket für die Veranstaltung. Wählen Sie es zusammen mit einem Ticket oder nach dem Kauf eines Tickets.
+event-on-sale-until = Im Verkauf bis { $time }
 event-add-on-limit = Dieses Extra ist auf { $max } pro Person begrenzt, und Sie haben bisher { $held }.
 event-only-count-left-together = Diese Kategorien teilen sich ihre Plätze. Für Ihre Auswahl insgesamt noch frei: { $count }.
 event-all-days = Alle Tage

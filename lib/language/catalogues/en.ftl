@@ -207,6 +207,7 @@ from-time = From { $time }
 add-on-no-admission = Add-on, no admission
 event-add-ons = Add-ons
 event-add-on-needs-ticket = An add-on is no ticket for the event. Choose it with a ticket, or after you have bought one.
+event-on-sale-until = On sale until { $time }
 event-add-on-limit = This add-on is limited to { $max } for each buyer, and you have { $held } so far.
 event-only-count-left-together = These categories share their places. Left for your choice in total: { $count }.
 event-all-days = All days

@@ -206,6 +206,7 @@ from-time = Desde el { $time }
 add-on-no-admission = Extra, no da acceso
 event-add-ons = Extras
 event-add-on-needs-ticket = Un extra no es una entrada para el evento. Elígelo junto con una entrada o después de comprarla.
+event-on-sale-until = A la venta hasta { $time }
 event-add-on-limit = Este extra está limitado a { $max } por persona, y hasta ahora tienes { $held }.
 event-only-count-left-together = Estas categorías comparten sus plazas. Total disponible para tu selección: { $count }.
 event-all-days = Todos los días

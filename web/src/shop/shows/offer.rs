@@ -7,6 +7,7 @@ use super::kinds::{Kind, PARTY_MAX, fingerprint, party_max, standard_field};
 use crate::client::api::query;
 use crate::ui::views::{Category, Show, seats_label};
 use crate::ui::visit::Visit;
+use crate::ui::when::Moment;
 
 /// The seats that the party would get in a category.
 #[derive(Deserialize)]
@@ -56,9 +57,11 @@ pub struct Offer {
     pub is_scarce: bool,
     pub can_wait: bool,
     pub by_name_only: bool,
-    /// The days on which it admits. May be empty.
+    /// The days on which it admits, or the end of an add-on's sale. May be empty.
     pub days: String,
     pub is_add_on: bool,
+    /// The most of an add-on that one order can have.
+    add_on_max: Option<usize>,
 }
 
 fn shortage(category: &Category, wanted: usize) -> Option<String> {
@@ -71,6 +74,11 @@ fn shortage(category: &Category, wanted: usize) -> Option<String> {
     }
 }
 
+fn sale_end(show: &Show, end: &Moment) -> String {
+    let time = show.at_venue(end);
+    t!("event-on-sale-until", time = format!("{}, {}", time.day, time.clock))
+}
+
 impl Offer {
     /// Names a kind for a screen reader.
     pub fn label(&self, kind: &Kind) -> String {
@@ -79,8 +87,7 @@ impl Offer {
 
     /// Returns how many tickets of a kind one order can have.
     pub fn most(&self, show: &Show, kind: &Kind) -> usize {
-        let party_max = if self.is_add_on { PARTY_MAX } else { party_max(show) };
-        party_max.min(self.largest).min(kind.most)
+        self.add_on_max.unwrap_or(party_max(show)).min(self.largest).min(kind.most)
     }
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[BestSeats]) -> Offer {
@@ -91,6 +98,8 @@ impl Offer {
             let section = if best.section == category.name { "" } else { &best.section };
             seats_label(section, &best.row, &best.seats.iter().map(String::as_str).collect::<Vec<_>>())
         });
+        let limit = category.buyer_limit.map_or(PARTY_MAX, |limit| PARTY_MAX.min(limit as usize));
+        let add_on_max = category.is_add_on().then_some(limit);
         Offer {
             id: category.id.clone(),
             value: fingerprint(show, category),
@@ -105,12 +114,16 @@ impl Offer {
             largest: if category.has_ended { 0 } else { category.largest_group },
             can_wait: category.sells_standard
                 && !category.has_ended
-                && category.largest_group < party_max(show)
+                && category.largest_group < category.buyer_limit.and(add_on_max).unwrap_or(party_max(show))
                 && category.counts.free.0 < category.capacity.0,
             shortage,
             is_scarce: category.counts.is_scarce(),
             by_name_only: category.by_name_only,
-            days: show.days_label(category),
+            days: match &category.sale_ends_at {
+                Some(end) if !category.has_ended => sale_end(show, end),
+                _ => show.days_label(category),
+            },
+            add_on_max,
             is_add_on: category.is_add_on(),
         }
     }

@@ -86,8 +86,9 @@ pub struct Category {
     pub capacity: Count,
     /// The numbers of the days on which it admits. `None` for all, and empty for an add-on.
     pub days: Option<Vec<u32>>,
-    /// An add-on's own limit for each buyer.
+    /// An add-on's own limit for each buyer, and the one that applies to it.
     pub own_limit: Option<u32>,
+    pub buyer_limit: Option<u32>,
     /// The end of an add-on's own sale.
     pub sale_ends_at: Option<Moment>,
     /// Whether its last day or its own sale is over.
@@ -226,6 +227,7 @@ impl From<CategoryView<'static>> for Category {
             counts: Counts::of(view.free, view.locked, view.sold),
             days: view.days,
             own_limit: view.tickets_per_buyer_max,
+            buyer_limit: view.buyer_limit,
             sale_ends_at: view.sale_ends_at,
             has_ended: view.ended == Some(true),
             unsold: view.unsold,

@@ -49,6 +49,24 @@ async fn an_organiser_sets_days_and_a_buyer_sees_them() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_organiser_limits_an_add_on_and_buyers_get_no_more() {
+    let ((organiser, api), (buyer, _)) = (Browser::with_client().await, Browser::signed_up().await);
+    let (show, ids) = festival(&api).await;
+    let (public, add_on) = (format!("/shows/{}", show.id), &ids[3]);
+    let (edit, best) = (format!("/sell{public}/categories/{add_on}/edit"), format!("{public}/best"));
+    let [pass, first, _, workshop] = [0, 1, 2, 3].map(|at| format!("standard-{}", ids[at]));
+    let saved = [("name", "Workshop"), ("price", "0"), ("capacity", "10"), ("admits", "add-on")];
+    let limit = |max| [&saved[..], &[("ticketsPerBuyerMax", max), ("saleEndsAt", "2099-01-02T18:00")]].concat();
+    organiser.submit(&edit, &edit, &limit("some")).await.is(400).has("Enter a number, such as 2");
+    organiser.submit(&edit, &edit, &limit("7")).await.is(303);
+    organiser.get(&edit).await.has("value=\"7\"").has("2099-01-02T18:00");
+
+    buyer.get(&public).await.is(200).has("max=\"7\"").has("On sale until Fri 2 Jan");
+    buyer.submit(&public, &best, &[(&pass, "1"), (&workshop, "8")]).await.is(409).has("limited to 7 for each buyer");
+    buyer.submit(&public, &best, &[(&pass, "2"), (&first, "2")]).await.is(409).has("for your choice in total: 3");
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_exchange_takes_the_ticked_add_ons_along() {
     let ((organiser, api), (_, mut buyer)) = (Browser::with_client().await, Browser::with_client().await);
     let (show, [pass, _, _, workshop]) = festival(&api).await;
