@@ -54,15 +54,33 @@ export function place({ section, row, seat, category, title }) {
 export const price = ({ priceName = "", category }) => (priceName === category ? "" : priceName);
 
 /**
+ * Returns the answers that a ticket's name does not repeat.
+ * @param {Ticket} ticket
+ * @param {Ticket["answers"]} answers
+ */
+const said = ({ name }, answers = []) =>
+  answers.filter(({ value }) => value !== name).map(({ label, value }) => (value === true ? label : [label, value].filter(Boolean).join(": ")));
+
+/**
+ * Names the add-ons of a ticket's holder; empty without any.
+ * @param {Ticket} ticket
+ */
+function addOns(ticket) {
+  const labels = (ticket.addOns ?? []).map(({ category, quantity, used, answers }) => {
+    const notes = [...said(ticket, answers), used && t("door-add-on-used")].filter(Boolean).join(", ");
+    return [quantity > 1 && `${quantity} ×`, category, notes && `(${notes})`].filter(Boolean).join(" ");
+  });
+  return labels.length > 0 ? t("door-add-ons-list", { list: labels.join(" · ") }) : "";
+}
+
+/**
  * Returns what the place and the price do not say.
  * @param {Ticket} ticket
  */
 function details(ticket) {
   const kind = ticket.category ?? ticket.title;
   const isKnown = place(ticket).toLowerCase().includes(kind.toLowerCase());
-  const answers = (ticket.answers ?? []).filter(({ value }) => value !== ticket.name);
-  const said = answers.map(({ label, value }) => (value === true ? label : [label, value].filter(Boolean).join(": ")));
-  return [ticket.name, ...said, !isKnown && kind, t("order-number-label", { number: ticket.orderNumber })].filter(Boolean).join(" · ");
+  return [ticket.name, ...said(ticket, ticket.answers), !isKnown && kind, t("order-number-label", { number: ticket.orderNumber })].filter(Boolean).join(" · ");
 }
 
 /**
@@ -116,6 +134,7 @@ export function show({ tone, heading, explanation = "", ticket, action }) {
   part(".gate-place").textContent = ticket ? place(ticket) : "";
   part(".gate-price").textContent = ticket ? price(ticket) : "";
   part("[data-ticket]").textContent = ticket ? details(ticket) : "";
+  part(".gate-add-ons").textContent = ticket ? addOns(ticket) : "";
   part("[data-explanation]").textContent = explanation;
   part("[data-next]").addEventListener("click", dismiss);
   if (action) Object.assign(part("[data-action]"), { textContent: action[0], onclick: action[1] });

@@ -5,9 +5,11 @@ import { canCheckSignatures } from "./gate-codes.js";
 
 /**
  * @typedef {{ ticketId: string, orderId: string, issue: number }} Code
+ * @typedef {{ label: string, value: string | true }} Answer
+ * @typedef {{ category: string, quantity: number, used: boolean, answers?: Answer[] }} AddOn
  * @typedef {Code & { orderNumber: string, title: string, category?: string, priceName?: string, name?: string,
  *   section?: string, row?: string, seat?: string, admittedAt?: string, gate?: string, barcodeHash?: string,
- *   days?: number[], answers?: { label: string, value: string | true }[], reason?: string }} Ticket
+ *   days?: number[], answers?: Answer[], addOns?: AddOn[], reason?: string }} Ticket
  * @typedef {{ number: number, date: string, endsAt: string }} Day
  * @typedef {{ kid: string, x: string }} Key
  * @typedef {{ showId: string, gate: string, startsAt: string, timeZone: string, cancelled: boolean, admitted: number, expected: number, conflicts: number,

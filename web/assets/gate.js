@@ -49,8 +49,9 @@ function status() {
 function render() {
   const known = door();
   const pending = unsent().filter((entry) => !entry.isWithdrawal).reduce((sum, entry) => sum + (entry.action.scannedAt ? 1 : -1), 0);
+  const counts = { admitted: Math.max(0, (known?.admitted ?? 0) + pending), expected: known?.expected ?? 0 };
   for (const count of known ? document.querySelectorAll(".gate-count") : []) {
-    count.textContent = t("door-admitted-of-expected-in", { admitted: Math.max(0, (known?.admitted ?? 0) + pending), expected: known?.expected ?? 0 });
+    count.textContent = known?.dayTimes ? t("door-admitted-on-any-day", counts) : t("door-admitted-of-expected-in", counts);
   }
   const [tone, textContent] = status();
   Object.assign(element("gate-status"), { className: `box ${tone}`, textContent, hidden: false });

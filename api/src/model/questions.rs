@@ -126,7 +126,7 @@ pub struct AnsweredTicket {
 }
 
 /// An answer on a guest list.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct GuestAnswer {
     pub question_id: String,

@@ -47,9 +47,13 @@ impl GateBody<'_> {
     fn read(&self) -> Result<(String, GateFields), ApiError> {
         let mut errors = FieldErrors::default();
         let name = errors.line(self.name, "name", GATE_CHARS_MAX);
-        let ids =
-            |raw| fields::array(raw, CATEGORIES_PER_SHOW_MAX)?.into_iter().map(|id| fields::id(Some(id))).collect();
-        let categories = errors.optional(self.category_ids, ids, "categoryIds", "Must be a list of ids of categories");
+        let listed = fields::array(self.category_ids, CATEGORIES_PER_SHOW_MAX);
+        let categories: Option<Vec<_>> =
+            listed.and_then(|ids| ids.into_iter().map(|id| fields::id(Some(id))).collect());
+        if self.category_ids.is_some() && categories.is_none() {
+            let message = format!("Must be a list of at most {CATEGORIES_PER_SHOW_MAX} ids of categories");
+            errors.add("categoryIds", "invalid", message);
+        }
         errors.settle(name.map(|name| (name, GateFields { categories, successor: None })))
     }
 }

@@ -6,11 +6,13 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::order_number::order_id;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::id::{OrderId, ShowId, UserId};
+use holdfast_ledger::entities::Show;
+use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::EMAIL_BYTES_MAX;
 use holdfast_ledger::query::{self, Cursor, DoorGuest, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::validity::Code;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
@@ -26,6 +28,7 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::{LONG_PAGE_ROWS_MAX, LongListing, Paging};
 use crate::extract::{PageQuery, PathText, QueryOf};
 use crate::model::days::DayView;
+use crate::model::gates::DayAdmission;
 use crate::routes::signed_ticket::check::Rejection;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
@@ -164,6 +167,9 @@ pub struct GuestsQuery {
     /// An order's number or external id, a seat such as `C12`, or parts of the holder's name and email address.
     /// A gate must send at least 3 characters, and finds an address only by the whole of it.
     q: Option<String>,
+    /// Lists the add-ons, and no other tickets.
+    #[serde(rename = "addOns")]
+    add_ons: Option<bool>,
 }
 
 /// A sold ticket and its holder.
@@ -184,22 +190,48 @@ struct GuestView {
     /// For staff who may list the organiser's discounts: the code with which the ticket was bought. Absent after a resale.
     #[serde(rename = "discountCode", skip_serializing_if = "Option::is_none")]
     discount_code: Option<String>,
+    /// In a show of several days: the admissions of all days, the oldest first. `admittedAt` is only that of today.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    admissions: Vec<DayAdmission>,
 }
 
-fn guest_views(state: &Ledger, staff: &Staff, guests: Vec<DoorGuest>) -> Result<Vec<GuestView>, StoreError> {
+fn admissions(state: &Ledger, show: &Show, ticket: TicketId) -> Result<Vec<DayAdmission>, StoreError> {
+    let days = if show.day_count() > 1 { query::admitted_days(state, ticket)? } else { Vec::new() };
+    let views = days.into_iter().map(|it| DayAdmission {
+        day: show.day_number(it.admitted_ms),
+        admitted_at: rfc3339(it.admitted_ms),
+        gate: Some(it.gate).filter(|gate| !gate.is_empty()),
+    });
+    Ok(views.collect())
+}
+
+/// Describes those of the guests that these staff list. With `add_ons`, that is only add-ons, of which an account has all.
+fn guest_views(
+    state: &Ledger,
+    staff: &Staff,
+    add_ons: bool,
+    guests: Vec<DoorGuest>,
+) -> Result<Vec<GuestView>, StoreError> {
     let mut tickets = DoorTickets::new(state).with_all_answers(staff.finds_orders);
     let view = |guest: DoorGuest| {
         let code = guest.ticket.tagged.discount.filter(|_| staff.sees_codes && !guest.ticket.is_resold());
+        let Code { ticket, order, .. } = guest.code;
         Ok(GuestView {
+            admissions: admissions(state, &staff.show, ticket)?,
             discount_code: code.map_or(Ok(None), |code| query::code_text(state, code))?,
             holder: guest.holder,
             email: query::personal(state, guest.holder)?
                 .map(|personal| if staff.gate.is_some() { masked(&personal.email) } else { personal.email }),
-            reason: guest.void.map(Rejection::from),
+            reason: guest.void.map(|void| Rejection::from(void).for_ticket(state, ticket, order)).transpose()?,
             ticket: tickets.of_guest(guest)?,
         })
     };
-    guests.into_iter().filter(|guest| staff.takes(&guest.ticket)).map(view).collect()
+    let is_listed = |guest: &DoorGuest| match add_ons {
+        true => guest.ticket.is_add_on() && (staff.gate.is_none() || staff.takes(&guest.ticket)),
+        false => staff.takes(&guest.ticket),
+    };
+    guests.into_iter().filter(is_listed).map(view).collect()
 }
 
 /// Returns the order that a search string names. Many names parse as an order number, but contain no digit.
@@ -209,7 +241,7 @@ pub fn named_order(search: &str) -> Option<OrderId> {
 }
 
 /// Returns the guests of the orders that a search names exactly: by their number, their external id or a seat.
-fn of_named_orders(state: &Ledger, staff: &Staff, search: &str) -> Result<Page<GuestView>, StoreError> {
+fn of_named_orders(state: &Ledger, staff: &Staff, search: &str) -> Result<Vec<DoorGuest>, StoreError> {
     let door = staff.door;
     let by_external_id = query::orders_by_external_id(state, door.show, search, None, LOOKUP_HOLDERS_MAX)?.rows;
     let mut orders = BTreeSet::from_iter(named_order(search));
@@ -218,7 +250,7 @@ fn of_named_orders(state: &Ledger, staff: &Staff, search: &str) -> Result<Page<G
     for order in orders {
         guests.extend(query::guests_of_order(state, door, order)?);
     }
-    Ok(Page { rows: guest_views(state, staff, guests)?, next: None })
+    Ok(guests)
 }
 
 /// `GET /api/shows/:id/guests`: returns the sold tickets with their holders, those of one holder together. Without
@@ -250,8 +282,13 @@ pub async fn guests(
         );
         return Err(ApiError::bad_field("q", "invalid", message));
     }
+    let add_ons = asked.add_ons == Some(true);
     if !search.is_empty() {
-        let seen = app.read(Consistency::Stale, |state| of_named_orders(state, &staff, search)).await?;
+        let named = |state: &Ledger| {
+            let rows = guest_views(state, &staff, add_ons, of_named_orders(state, &staff, search)?)?;
+            Ok(Page { rows, next: None })
+        };
+        let seen = app.read(Consistency::Stale, named).await?;
         if !seen.value.rows.is_empty() {
             return Ok(listing.respond(&seen, |row| row));
         }
@@ -263,7 +300,7 @@ pub async fn guests(
             Some(_) => query::guests_for_gate(state, door, (search, &address), after, limit)?,
             None => query::guests(state, door, search, after, limit)?,
         };
-        Ok(Page { rows: guest_views(state, &staff, rows)?, next })
+        Ok(Page { rows: guest_views(state, &staff, add_ons, rows)?, next })
     };
     if staff.gate.is_some() && listing.after.is_some() {
         return Err(ApiError::bad_field("cursor", "invalid", "A gate's search has no next page"));

@@ -10,6 +10,7 @@ use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::SCANS_PER_UPLOAD_MAX;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_ledger::storage::store::StoreError;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -88,10 +89,10 @@ struct UploadedView {
     conflict: Option<Rejection>,
 }
 
-fn reason_of(refusal: &Refusal) -> Rejection {
+fn reason_of(state: &Ledger, refusal: &Refusal, ticket: TicketId, order: OrderId) -> Result<Rejection, StoreError> {
     match refusal {
-        Refusal::GateRevoked => Rejection::GateReplaced,
-        _ => Rejection::of(refusal).unwrap_or(Rejection::UnknownOrder),
+        Refusal::GateRevoked => Ok(Rejection::GateReplaced),
+        _ => Rejection::of(refusal).unwrap_or(Rejection::UnknownOrder).for_ticket(state, ticket, order),
     }
 }
 
@@ -111,11 +112,18 @@ pub async fn upload(
 ) -> Result<Response, ApiError> {
     let scans = body.parse_known::<UploadBody>()?.read()?;
     let staff = credentials.check_or_replaced(&app, &id).await?;
-    let command = Command::UploadScans { scanner: staff.scanner(), scans };
+    let command = Command::UploadScans { scanner: staff.scanner(), scans: scans.clone() };
     let done = app.propose(staff.actor, None, command).await??;
     let Reply::Conflicts(conflicts) = &done.reply else { unreachable!("an upload replies with its conflicts") };
-    let views = conflicts.iter().map(|refusal| UploadedView { conflict: refusal.as_ref().map(reason_of) });
-    Ok(json(StatusCode::OK, &views.collect::<Vec<_>>(), done.index))
+    let read = |state: &Ledger| {
+        let mut views = Vec::new();
+        for (refusal, OfflineScan { code, .. }) in conflicts.iter().zip(&scans) {
+            let conflict = refusal.as_ref().map(|it| reason_of(state, it, code.ticket, code.order)).transpose()?;
+            views.push(UploadedView { conflict });
+        }
+        Ok(views)
+    };
+    Ok(json(StatusCode::OK, &app.read_own(done.index, read).await?.value, done.index))
 }
 
 /// An offline admission that would have been rejected online.
@@ -147,7 +155,7 @@ struct ConflictView<'a> {
 }
 
 impl<'a> ConflictView<'a> {
-    fn new((id, conflict, ticket): &'a (TicketId, Conflict, Option<Ticket>)) -> ConflictView<'a> {
+    fn new((id, conflict, ticket, reason): &'a (TicketId, Conflict, Option<Ticket>, Rejection)) -> ConflictView<'a> {
         let admission = match &conflict.refusal {
             Refusal::AlreadyAdmitted { admitted_ms, gate, .. } => Some((rfc3339(*admitted_ms), gate.as_str())),
             _ => None,
@@ -159,7 +167,7 @@ impl<'a> ConflictView<'a> {
             order_number: order_number(&conflict.order.to_string()),
             title: ticket.as_ref().map(|ticket| ticket.title.as_str()),
             seat: ticket.as_ref().map(SeatView::new).unwrap_or_default(),
-            reason: reason_of(&conflict.refusal),
+            reason: *reason,
             gate: &conflict.gate,
             scanned_at: rfc3339(conflict.scanned_ms),
             admitted_at,
@@ -185,7 +193,8 @@ pub async fn conflicts(
         let (page, mut rows) = (query::conflicts(state, door, after, limit)?, Vec::new());
         for (id, conflict) in page.rows {
             let ticket = query::ticket(state, id)?.filter(|ticket| ticket.seller == door.seller);
-            rows.push((id, conflict, ticket));
+            let reason = reason_of(state, &conflict.refusal, id, conflict.order)?;
+            rows.push((id, conflict, ticket, reason));
         }
         Ok(Page { rows, next: page.next })
     };

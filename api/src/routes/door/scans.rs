@@ -128,6 +128,7 @@ fn view(state: &Ledger, staff: &Staff, code: Option<Code>, reason: Option<Reject
     if let Some(code) = code
         && let Some(ticket) = query::ticket(state, code.ticket)?
     {
+        view.reason = reason.map(|reason| reason.for_ticket(state, code.ticket, code.order)).transpose()?;
         (view.event_name, view.starts_at) = (ticket.details.event_name.clone(), ticket.details.starts_ms.map(rfc3339));
         // The ids are public, so only the ticket's seller learns when its holder came in.
         let admission = query::admission(state, code.ticket)?.filter(|_| ticket.seller == staff.door.seller);
@@ -233,8 +234,8 @@ impl UndoBody<'_> {
     }
 }
 
-/// `POST /api/shows/:id/scans/undo`: makes a used ticket unused again. The audit log records it. For the seller or a
-/// gate.
+/// `POST /api/shows/:id/scans/undo`: undoes a ticket's latest admission, and leaves those of other days. The audit log
+/// records it. For the seller or a gate.
 #[utoipa::path(
     post, path = "/api/shows/{id}/scans/undo", tag = "door", security(("session" = []), ("gate" = [])),
     request_body = UndoBody,

@@ -5,8 +5,8 @@ use std::collections::btree_map::Entry;
 
 use holdfast_events::order_number::order_number;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::{Admission, Category, Question, Ticket};
-use holdfast_ledger::id::{CategoryId, OrderId, TicketId};
+use holdfast_ledger::entities::{Admission, Category, Door, Question, QuestionScope, Ticket};
+use holdfast_ledger::id::{CategoryId, OrderId, TicketId, UserId};
 use holdfast_ledger::query::{self, DoorGuest};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
@@ -14,6 +14,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::Ledger;
+use crate::model::gates::HeldAddOn;
 use crate::model::questions::{AnswerValue, GuestAnswer};
 use crate::routes::admission;
 use crate::wire::shapes::{EntityId, Time};
@@ -50,6 +51,10 @@ pub struct DoorTicket {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     answers: Vec<GuestAnswer>,
+    /// The valid add-ons among the first 200 tickets that its holder has for the show. Absent for an add-on.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    add_ons: Vec<HeldAddOn>,
     #[serde(skip_serializing_if = "Option::is_none")]
     section: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -71,24 +76,43 @@ pub struct DoorTickets<'a> {
     categories: BTreeMap<CategoryId, Option<Category>>,
     /// The questions of the one show that the tickets are for, once they are read.
     questions: Option<Vec<Question>>,
+    /// Whether that show sells add-ons. It is read with its questions.
+    has_add_ons: bool,
+    /// The add-ons of the last holder. A list has the tickets of one holder together.
+    last_add_ons: Option<(UserId, Vec<HeldAddOn>)>,
     has_all_answers: bool,
 }
 
 impl<'a> DoorTickets<'a> {
     pub fn new(state: &'a Ledger) -> DoorTickets<'a> {
-        DoorTickets { state, categories: BTreeMap::new(), questions: None, has_all_answers: false }
+        DoorTickets {
+            state,
+            categories: BTreeMap::new(),
+            questions: None,
+            has_add_ons: false,
+            last_add_ons: None,
+            has_all_answers: false,
+        }
     }
 
     pub fn with_all_answers(self, has_all_answers: bool) -> DoorTickets<'a> {
         DoorTickets { has_all_answers, ..self }
     }
 
-    fn answers(&mut self, guest: &DoorGuest) -> Result<Vec<GuestAnswer>, StoreError> {
+    fn read_show(&mut self, ticket: &Ticket) -> Result<(), StoreError> {
         if self.questions.is_none() {
-            let show = guest.ticket.show.map_or(Ok(None), |show| query::show(self.state, show))?;
+            let show = ticket.show.map_or(Ok(None), |show| query::show(self.state, show))?;
+            if let Some(show) = &show {
+                self.has_add_ons = query::categories(self.state, show)?.iter().any(|(_, it)| it.is_add_on());
+            }
             let show = show.filter(|show| show.tagged.questions.is_some());
             self.questions = Some(show.map(|show| show.all_questions().into_owned()).unwrap_or_default());
         }
+        Ok(())
+    }
+
+    /// Returns a guest's answers to the questions that `is_wanted`.
+    fn answers(&self, guest: &DoorGuest, is_wanted: fn(&Question) -> bool) -> Vec<GuestAnswer> {
         let questions = self.questions.as_deref().unwrap_or_default();
         let buyer_name = questions.iter().find(|question| question.asks_buyer_name());
         let is_shown = |it: &&Question| self.has_all_answers || (it.is_at_door && !it.is_hidden);
@@ -100,15 +124,38 @@ impl<'a> DoorTickets<'a> {
             let value = AnswerValue::new(question, value);
             Some(GuestAnswer { question_id: question.id.clone(), label: question.label.clone(), value })
         };
-        Ok(questions.iter().filter(is_shown).filter_map(answer).collect())
+        questions.iter().filter(|it| is_wanted(it)).filter(is_shown).filter_map(answer).collect()
+    }
+
+    fn add_ons(&mut self, guest: &DoorGuest) -> Result<Vec<HeldAddOn>, StoreError> {
+        let show = guest.ticket.show.filter(|_| self.has_add_ons && !guest.ticket.is_add_on());
+        let Some(show) = show else { return Ok(Vec::new()) };
+        if let Some((_, known)) = self.last_add_ons.as_ref().filter(|(holder, _)| *holder == guest.holder) {
+            return Ok(known.clone());
+        }
+        let mut all = Vec::<HeldAddOn>::new();
+        for add_on in query::add_ons_at_door(self.state, Door { show, seller: guest.ticket.seller }, guest.holder)? {
+            let answers = self.answers(&add_on, |question| question.scope != QuestionScope::Order);
+            let used = add_on.admission.is_some();
+            let DoorTicket { category, title, .. } = self.of(add_on.code, add_on.ticket, None)?;
+            let category = category.unwrap_or(title);
+            match all.iter_mut().find(|it| it.category == category && it.used == used && it.answers == answers) {
+                Some(alike) => alike.quantity += 1,
+                None => all.push(HeldAddOn { category, quantity: 1, used, answers }),
+            }
+        }
+        self.last_add_ons = Some((guest.holder, all.clone()));
+        Ok(all)
     }
 
     pub fn of_guest(&mut self, guest: DoorGuest) -> Result<DoorTicket, StoreError> {
-        let answers = self.answers(&guest)?;
+        self.read_show(&guest.ticket)?;
+        let answers = self.answers(&guest, |_| true);
+        let add_ons = self.add_ons(&guest)?;
         let barcode = query::barcode_of(self.state, guest.code)?;
         let mut ticket = self.of(guest.code, guest.ticket, guest.admission.as_ref())?;
         ticket.barcode_hash = barcode.map(|digest| format!("{:032x}", u128::from_be_bytes(digest)));
-        Ok(DoorTicket { name: guest.ticket_name.or(guest.name), answers, ..ticket })
+        Ok(DoorTicket { name: guest.ticket_name.or(guest.name), answers, add_ons, ..ticket })
     }
 
     /// Returns a ticket without a name.
@@ -151,6 +198,7 @@ impl DoorTicket {
             price_name: None,
             name: None,
             answers: Vec::new(),
+            add_ons: Vec::new(),
             section: ticket.details.section,
             row: ticket.details.row,
             seat: ticket.details.seat,

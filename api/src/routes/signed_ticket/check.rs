@@ -10,6 +10,7 @@ use holdfast_ledger::entities::{NodeKey, Order};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::{Code, Void};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
@@ -40,6 +41,7 @@ pub enum Rejection {
     Forged,
     /// No order of this ledger belongs to it.
     UnknownOrder,
+    /// Its order is not paid, or staff have ended it because its money never arrived.
     NotComplete,
     Refunded,
     /// The holder was already admitted.
@@ -87,6 +89,15 @@ impl From<Void> for Rejection {
 }
 
 impl Rejection {
+    /// Tells a ticket whose money never arrived from a refunded one. The ledger ends both with a refund.
+    pub fn for_ticket(self, state: &Ledger, ticket: TicketId, id: OrderId) -> Result<Rejection, StoreError> {
+        let order = if self == Rejection::Refunded { query::order(state, id)? } else { None };
+        let Some(order) = order else { return Ok(self) };
+        let refunds = query::refunds_of_order(state, id, &order)?;
+        let is_unpaid = refunds.iter().any(|(_, it)| it.tagged.unpaid.is_some() && it.amount_of(ticket).is_some());
+        Ok(if is_unpaid { Rejection::NotComplete } else { self })
+    }
+
     /// Returns what the refusal of an admission says about the ticket; `None` if it is about the scanner.
     pub fn of(refusal: &Refusal) -> Option<Rejection> {
         Some(match refusal.code() {
@@ -283,16 +294,18 @@ async fn check(app: &App, text: &str) -> Result<Response, ApiError> {
         let code = Code { ticket: signed.ticket, order: signed.order, issue: signed.issue };
         let order = query::order(state, signed.order)?.filter(|order| code.issue > 0 || is_buyers(order));
         let completion = order.map(|order| Completion::read(state, signed.order, &order)).transpose()?;
-        Ok((completion.zip(query::ticket(state, signed.ticket)?), query::validity(state, code)?, admission))
+        let void = query::validity(state, code)?.err().map(Rejection::from);
+        let reason = void.map(|reason| reason.for_ticket(state, code.ticket, code.order)).transpose()?;
+        Ok((completion.zip(query::ticket(state, signed.ticket)?), reason, admission))
     };
     let seen = app.read(Consistency::Linearizable, find).await?;
-    let (found, validity, admission) = seen.value;
+    let (found, reason, admission) = seen.value;
     // The order may be missing from a restored ledger.
     let Some((completion, ticket)) = &found else {
         return Ok(not_good(seen.index, Rejection::UnknownOrder, Some(&signed)));
     };
-    if let Err(void) = validity {
-        return Ok(not_good(seen.index, void.into(), Some(&signed)));
+    if let Some(reason) = reason {
+        return Ok(not_good(seen.index, reason, Some(&signed)));
     }
     // After a refund, the same ticket may belong to another order.
     let admission = admission.filter(|admission| admission.order == signed.order);

@@ -1,4 +1,4 @@
-//! How often each option of a show's choices was chosen, and each box ticked. It counts the valid tickets of the guest list.
+//! How often each option of a show's choices was chosen, and each box ticked, among its valid tickets and add-ons.
 
 use std::collections::BTreeSet;
 
@@ -59,7 +59,13 @@ struct CountsPage {
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     visit.signed_in()?;
     let (door, show) = (Door::read(&visit.api, &id).await?, Show::read(&visit.api, &id).await?);
-    let (guests, is_whole) = visit.api.rows::<DoorTicket>(&door.route("guests"), &[], PAGES_MAX).await?;
+    let route = door.route("guests");
+    let (mut guests, mut is_whole) = visit.api.rows::<DoorTicket>(&route, &[], PAGES_MAX).await?;
+    if show.has_add_ons() {
+        let (add_ons, are_all) = visit.api.rows::<DoorTicket>(&route, &[("addOns", "true")], PAGES_MAX).await?;
+        guests.extend(add_ons);
+        is_whole &= are_all;
+    }
     let counted = show.questions.iter().filter(|it| matches!(it.kind, KindName::Choice | KindName::Tick));
     let tallies = counted.map(|question| Tally::new(question, &guests)).collect();
     ok(&CountsPage { chrome: Chrome::new(&visit, "sell"), show, tallies, is_whole })

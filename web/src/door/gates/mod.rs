@@ -5,6 +5,7 @@ pub mod files;
 mod gate;
 mod guest_list;
 mod overview;
+mod reports;
 mod views;
 
 use crate::ui::routes::{Load, PageRoutes};
@@ -22,5 +23,6 @@ pub fn routes() -> PageRoutes {
         .form("/sell/shows/{id}/guests", "/scan", Load::Exempt, guest_list::admit)
         .form("/sell/shows/{id}/guests", "/undo", Load::Exempt, guest_list::undo)
         .page("/sell/shows/{id}/answers", Load::Exempt, answer_counts::show)
-        .page("/sell/shows/{id}/guests.csv", Load::Exempt, guest_list::file)
+        .page("/sell/shows/{id}/guests.csv", Load::Exempt, reports::guests)
+        .page("/sell/shows/{id}/add-ons.csv", Load::Exempt, reports::add_ons)
 }

@@ -1,6 +1,7 @@
 //! A door, its guests and its conflicts as the API returns them, and the texts for a rejected ticket.
 
 use holdfast_api::model::days::DayView;
+use holdfast_api::model::gates::{DayAdmission, HeldAddOn};
 use holdfast_api::model::questions::{AnswerValue, GuestAnswer};
 use holdfast_language::t;
 use serde::Deserialize;
@@ -18,7 +19,7 @@ use crate::ui::when::{Moment, MomentExt, VenueTime};
 pub fn reasons() -> [(&'static str, &'static str, &'static str); 18] {
     [
         ("admitted", t!("already-in"), t!("door-a-ticket-counts-once")),
-        ("refunded", t!("door-refunded-or-unpaid"), t!("door-money-ticket-went-back")),
+        ("refunded", t!("refunded"), t!("door-money-ticket-went-back")),
         ("transferred", t!("transferred"), t!("door-code-replaced-by-transfer")),
         ("listed", t!("door-listed-for-resale"), t!("door-code-valid-again-if")),
         ("exchanged", t!("exchanged"), t!("door-buyer-got-another-ticket")),
@@ -53,7 +54,7 @@ pub struct Door {
     starts_at: Moment,
     time_zone: String,
     #[serde(default)]
-    day_times: Vec<DayView>,
+    pub day_times: Vec<DayView>,
     pub cancelled: bool,
     pub gate: Option<String>,
     pub admitted: Count,
@@ -77,6 +78,26 @@ impl Door {
 
     pub fn starts(&self) -> VenueTime {
         self.at_venue(&self.starts_at)
+    }
+
+    /// `3 of 10 in`. In a show of several days, it says that it counts all of them.
+    pub fn count(&self) -> String {
+        let (admitted, expected) = (self.admitted, self.expected);
+        match self.day_times.is_empty() {
+            true => t!("door-admitted-of-expected-in", admitted, expected),
+            false => t!("door-admitted-on-any-day", admitted, expected),
+        }
+    }
+
+    /// Names the admissions of a ticket before today: `Came on Fri 4 Jul 2031, 19:49, Door 1`. `None` if it has none.
+    pub fn earlier_entries(&self, ticket: &DoorTicket) -> Option<String> {
+        let earlier = &ticket.admissions[..ticket.admissions.len().saturating_sub(ticket.admitted_at.is_some().into())];
+        let entry = |it: &DayAdmission| {
+            let day = self.at_venue(&it.admitted_at).day;
+            format!("{day}, {}", self.time_and_gate(&it.admitted_at, it.gate.as_deref()))
+        };
+        (!earlier.is_empty())
+            .then(|| t!("door-came-on-entries", entries = Vec::from_iter(earlier.iter().map(entry)).join("; ")))
     }
 
     /// `19:49, Door 1`
@@ -122,6 +143,11 @@ pub struct DoorTicket {
     pub name: Option<String>,
     #[serde(default)]
     pub answers: Vec<GuestAnswer>,
+    #[serde(default)]
+    add_ons: Vec<HeldAddOn>,
+    /// Those of all days, if its show has several.
+    #[serde(default)]
+    pub admissions: Vec<DayAdmission>,
     #[serde(flatten)]
     pub seat: Seat,
     pub admitted_at: Option<Moment>,
@@ -161,13 +187,30 @@ impl DoorTicket {
 
     /// Returns the answers that its name does not repeat: `Meal: Fish · Wheelchair`.
     pub fn answers_label(&self) -> String {
+        self.labels_of(&self.answers).join(" · ")
+    }
+
+    /// Names the add-ons of its holder: `Add-ons: 2 × Shirt (Size: XXL) · Parking (used)`. Empty without any.
+    pub fn add_ons_label(&self) -> String {
+        let label = |add_on: &HeldAddOn| {
+            let quantity = if add_on.quantity > 1 { format!("{} × ", add_on.quantity) } else { String::new() };
+            let mut notes = self.labels_of(&add_on.answers);
+            notes.extend(add_on.used.then(|| t!("door-add-on-used").to_string()));
+            let notes = if notes.is_empty() { String::new() } else { format!(" ({})", notes.join(", ")) };
+            format!("{quantity}{}{notes}", add_on.category)
+        };
+        let list = Vec::from_iter(self.add_ons.iter().map(label)).join(" · ");
+        if list.is_empty() { list } else { t!("door-add-ons-list", list) }
+    }
+
+    fn labels_of(&self, answers: &[GuestAnswer]) -> Vec<String> {
         let label = |answer: &GuestAnswer| match &answer.value {
             AnswerValue::Tick(_) => Some(label_text(&answer.label)),
             AnswerValue::Text(text) if Some(text) == self.name.as_ref() => None,
             AnswerValue::Text(text) if answer.label.is_empty() => Some(text.clone()),
             AnswerValue::Text(text) => Some(format!("{}: {text}", label_text(&answer.label))),
         };
-        self.answers.iter().filter_map(label).collect::<Vec<_>>().join(" · ")
+        answers.iter().filter_map(label).collect()
     }
 
     /// Returns the holder's name, or else their address.

@@ -70,6 +70,10 @@ impl Show {
         self.day_times.iter().map(|day| (day.number.to_string(), days_label([day]))).collect()
     }
 
+    pub fn has_add_ons(&self) -> bool {
+        self.categories.iter().any(Category::is_add_on)
+    }
+
     /// Returns whether the holder of a ticket can buy an add-on now.
     pub fn sells_add_ons(&self) -> bool {
         self.closed.is_none() && self.categories.iter().any(|it| it.is_add_on() && it.shortage().is_none())

@@ -1,6 +1,9 @@
 //! The pages of a festival with day tickets and an add-on.
 
+use holdfast_events::wire::time::rfc3339;
+use holdfast_testkit::clock;
 use holdfast_testkit::gates::{Gate, festival, one_of_each};
+use holdfast_testkit::shows::Show;
 use holdfast_testkit::shows::Show;
 use serde_json::json;
 
@@ -132,4 +135,40 @@ async fn staff_learn_that_a_ticket_is_for_another_day_or_gate() {
     let gates = format!("/sell/shows/{}/gates", show.id);
     organiser.submit(&gates, &format!("{gates}/add"), &[("name", "Tent"), ("category", &workshop)]).await.is(303);
     organiser.get(&gates).await.is(200).has("Only <bdi>Workshop</bdi>");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_organisers_files_have_each_day_and_each_add_on() {
+    let ((organiser, mut api), (_, buyer)) = (Browser::with_client().await, Browser::with_client().await);
+    let hours_ago = |hours: i64| rfc3339(clock::now_ms().saturating_add_signed(-hours * 3_600_000));
+    let size = json!({"label": "Size", "kind": "choice", "options": ["S", "XXL"], "per": "ticket", "categories": ["Shirt"], "atDoor": true});
+    let members = json!({
+        "startsAt": hours_ago(73), "endsAt": hours_ago(-30), "saleEndsAt": hours_ago(-30), "timeZone": "UTC", "questions": [size],
+    });
+    let mut show = Show::draft(&api, members).await;
+    let pass = show.category(json!({"name": "Pass", "price": 0, "capacity": 9})).await;
+    let shirt = show.category(json!({"name": "Shirt", "price": 0, "capacity": 9, "days": []})).await;
+    show.publish().await;
+    let ticket =
+        show.send("POST", "/issue", json!({"quantity": 1, "categoryId": pass, "method": "cash"})).await.is(201).body;
+    let (first, second) = (hours_ago(72), hours_ago(48));
+    let scan = |at: &str| json!({"scanId": at, "ticketId": ticket["tickets"][0]["id"], "orderId": ticket["id"], "scannedAt": at});
+    show.send("POST", "/scans/offline", json!({"scans": [scan(second.as_str()), scan(first.as_str())]})).await.is(200);
+
+    let parties = [&pass, &shirt].map(|id| json!({"categoryId": id, "quantity": 1}));
+    let order = show.order(&buyer, json!({ "parties": parties })).await.is(201).body;
+    let add_on = order["tickets"].as_array().unwrap().iter().find(|it| it["categoryId"] == shirt.as_str()).unwrap();
+    let question = api.get(&show.path("")).await.is(200).body["questions"][0]["id"].clone();
+    let answers = json!([{"questionId": question, "ticketId": add_on["id"], "value": "XXL"}]);
+    buyer.clone().post("/api/payments", json!({"orderId": order["id"], "answers": answers})).await.is(201);
+
+    let here = format!("/sell/shows/{}", show.id);
+    let list = organiser.get(&format!("{here}/guests")).await.is(200).has("1 of 2 in, on any day").has("Came on ");
+    assert_eq!(list.has("Add-ons: Shirt (Size: XXL)").has("/add-ons.csv").html.matches("Add-ons: ").count(), 1);
+    let file = organiser.get(&format!("{here}/guests.csv")).await.is(200).has(",discount_code,admitted_20");
+    let [first, second] = [first.as_str(), second.as_str()];
+    file.has(&format!(",Came earlier,{second},")).has(&format!(",{first},{second},")).has_not("Shirt");
+    let file = organiser.get(&format!("{here}/add-ons.csv")).await.is(200).has(",XXL,\r\n").has_not("Pass");
+    assert_eq!(file.html.lines().count(), 2);
+    organiser.get(&format!("{here}/answers")).await.is(200).has("<td>XXL</td><td>1</td>");
 }

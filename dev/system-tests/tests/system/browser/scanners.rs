@@ -1,6 +1,6 @@
 //! A gate with a handheld scanner, and what it knows after it has lost its network.
 
-use holdfast_cli::client::ApiRequest;
+use holdfast_cli::client::{Account, ApiRequest};
 use holdfast_events::order_number::order_number;
 use serde_json::{Value, json};
 
@@ -161,6 +161,42 @@ async fn a_gate_remembers_offline_what_it_was_told_online() {
     for (ticket, heading) in tickets.iter().zip(headings).skip(2) {
         scan(&gate, ticket, heading).await;
     }
+    gate.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_gate_names_add_ons_and_unpaid_tickets_offline_too() {
+    let shop = Storefront::open(1).await;
+    let (show, _) = shop.show_tonight(1).await;
+    let buyer = shop.account("shirts@example.com").await;
+    let post = async |rest: &str, body: Value, by: &Account, status: u16| {
+        shop.ask(ApiRequest::post(format!("/api/shows/{show}/{rest}"), body).by(by), status).await
+    };
+    let mut ids = Vec::new();
+    for (name, price, days) in [("Floor", 0, Value::Null), ("Shirt", 0, json!([])), ("Box", 20, Value::Null)] {
+        let category = json!({ "name": name, "price": price, "capacity": 9, "days": days });
+        ids.push(post("categories", category, &shop.seller, 201).await["id"].clone());
+    }
+    let parties = json!([{ "categoryId": ids[0], "quantity": 1 }, { "categoryId": ids[1], "quantity": 2 }]);
+    let bought = post("orders", json!({ "parties": parties }), &buyer, 201).await;
+    let issued =
+        post("issue", json!({ "categoryId": ids[2], "quantity": 1, "method": "invoice" }), &shop.seller, 201).await;
+    let mut tickets = Vec::new();
+    for (order, by) in [(&bought, &buyer), (&issued, &shop.seller)] {
+        let path = format!("/api/orders/{}/tickets", order["id"].as_str().expect("an id"));
+        let all = shop.ask(ApiRequest::get(path).by(by), 200).await;
+        tickets.extend(all.as_array().expect("a list").iter().filter(|it| it["days"].is_null()).cloned());
+    }
+    post(&format!("orders/{}/unpaid", issued["id"].as_str().expect("an id")), json!({}), &shop.seller, 200).await;
+
+    let gate = shop.at_gate(&show).await;
+    // No newer list makes the gate forget the void code, however long the test takes.
+    gate.run("const send = fetch; window.fetch = (url, options) => url.includes('/door-list') ? new Promise(() => {}) : send(url, options)").await;
+    scan(&gate, &tickets[1], "Not paid").await;
+    set_network(&gate, false).await;
+    scan(&gate, &tickets[1], "Not paid").await;
+    scan(&gate, &tickets[0], "Come in").await;
+    gate.wait_for("Add-ons: 2 × Shirt").await;
     gate.close().await;
 }
 
