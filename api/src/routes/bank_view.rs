@@ -12,7 +12,6 @@ use super::receipts::{amounts, customer_lines, rates};
 use crate::app::Ledger;
 use crate::model::bank_transfers::{BankAccountView, BankTransferView, PaymentRequestView};
 use crate::model::bookings::BookingLineView;
-use crate::model::days::DaysView;
 
 impl From<BankAccount> for BankAccountView {
     fn from(BankAccount { holder, iban, note }: BankAccount) -> BankAccountView {
@@ -39,14 +38,11 @@ impl PaymentRequestView {
     /// Returns `None` unless the order awaits a bank transfer.
     pub fn read(state: &Ledger, id: OrderId, order: &Order) -> Result<Option<PaymentRequestView>, StoreError> {
         let found = query::payment_request(state, id, order)?.zip(BankTransferView::of(id, order));
-        let Some((PaymentRequest { record, tickets, seller, customer }, transfer)) = found else { return Ok(None) };
+        let Some((PaymentRequest { record, seller, customer }, transfer)) = found else { return Ok(None) };
         let [net, tax, gross] = amounts(record.booking.gross_minor(), record.booking.tax_minor(), order.currency);
         let rates = rates(&record.booking);
         let requested_at = rfc3339(record.booking.booked_ms);
-        let mut lines = BookingLineView::all_of(record);
-        for (line, ticket) in lines.iter_mut().zip(&tickets) {
-            line.seat.admits = DaysView::of(ticket);
-        }
+        let lines = BookingLineView::all_of(state, record)?;
         Ok(Some(PaymentRequestView {
             order_id: id,
             requested_at,

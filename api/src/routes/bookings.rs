@@ -93,7 +93,7 @@ fn view(state: &Ledger, order: OrderId, booking: Booking) -> Result<BookingView,
         provider_id: record.intent_id.clone(),
         provider_refund_id: booking.reference.clone(),
         currency: booking.currency,
-        lines: BookingLineView::all_of(record),
+        lines: BookingLineView::all_of(state, record)?,
     })
 }
 

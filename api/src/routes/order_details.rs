@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{
-    Admission, Holding, Listing, Order, OrderStatus, Payment, RefundAnswer, RefundRequest, Ticket, TicketAnswer,
+    Admission, Holding, Listing, Order, OrderStatus, Payment, RefundAnswer, RefundRequest, Sale, Ticket, TicketAnswer,
 };
 use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
@@ -19,6 +19,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::{App, Ledger};
 use crate::model::bank_transfers::BankAccountView;
+use crate::model::days::DaysView;
 use crate::model::line_category::LineCategory;
 use crate::model::refunds::RefundRequestView;
 use crate::model::seat::SeatView;
@@ -77,6 +78,14 @@ pub struct OrderDetails {
     pub names: BTreeMap<OrderId, String>,
     /// The names on tickets, each with the user who has given it.
     pub holder_names: BTreeMap<(OrderId, TicketId), (UserId, String)>,
+    /// The days of each of the [`exchanged_sales`].
+    pub exchanged_days: BTreeMap<OrderId, Vec<DaysView>>,
+}
+
+/// Returns the tickets that an order has exchanged and not got back, each once.
+pub fn exchanged_sales(order: &Order) -> impl Iterator<Item = (TicketId, &Sale)> {
+    let mut seen: BTreeSet<_> = order.lines.iter().map(|line| line.ticket).collect();
+    order.exchanged().iter().filter(move |old| seen.insert(old.ticket)).map(|old| (old.ticket, &old.sale))
 }
 
 impl OrderDetails {
@@ -103,6 +112,7 @@ impl OrderDetails {
             details.bank_accounts.extend(read.bank_accounts);
             details.holder_names.extend(read.holder_names);
             details.may_be_charged.extend(read.may_be_charged);
+            details.exchanged_days.extend(read.exchanged_days);
         }
         details
     }
@@ -125,6 +135,9 @@ impl OrderDetails {
     ) -> Result<OrderDetails, StoreError> {
         let mut details = OrderDetails::default();
         for (id, order) in orders {
+            for (ticket, sale) in exchanged_sales(order) {
+                details.exchanged_days.entry(*id).or_default().push(DaysView::of_sale(state, ticket, sale)?);
+            }
             for line in &order.lines {
                 if let Some(ticket) = shows.ordered_ticket(state, line.ticket)? {
                     if let Some(show) = ticket.show.filter(|_| ticket.title != line.title) {

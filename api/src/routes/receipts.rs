@@ -25,6 +25,7 @@ use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
 use crate::model::bookings::{
     BookingLineView, CorrectionView, CustomerLineView, IssuerView, MethodView, RateView, ReceiptKind, ReceiptView,
 };
+use crate::model::days::DaysView;
 use crate::model::sales::CauseView;
 use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
@@ -61,7 +62,7 @@ impl From<Issuer> for IssuerView {
     }
 }
 
-fn seat(Sale { show, details, zone, .. }: Sale) -> SeatView<'static> {
+fn seat(Sale { show, details, zone, .. }: Sale, admits: DaysView) -> SeatView<'static> {
     SeatView {
         delivery: None,
         show_id: show,
@@ -72,16 +73,18 @@ fn seat(Sale { show, details, zone, .. }: Sale) -> SeatView<'static> {
         seat: details.seat.map(Cow::from),
         starts_at: details.starts_ms.map(rfc3339),
         lasts_until: None,
-        admits: Default::default(),
+        admits,
         time_zone: zone.map(Cow::from),
     }
 }
 
 impl BookingLineView {
-    pub(super) fn all_of(BookingRecord { booking, sales, discounts, .. }: BookingRecord) -> Vec<BookingLineView> {
+    pub(super) fn all_of(state: &Ledger, record: BookingRecord) -> Result<Vec<BookingLineView>, StoreError> {
+        let BookingRecord { booking, sales, discounts, .. } = record;
         let mut views = Vec::with_capacity(sales.len());
         for ((line, (sale, terms)), discount) in booking.lines.iter().zip(sales).zip(discounts) {
             let [net, tax, gross] = amounts(line.gross_minor, line.tax_minor, booking.currency);
+            let admits = DaysView::of_sale(state, line.ticket, &sale)?;
             views.push(BookingLineView {
                 ticket_id: line.ticket,
                 title: sale.title.clone(),
@@ -93,10 +96,10 @@ impl BookingLineView {
                 net,
                 tax,
                 gross,
-                seat: seat(sale),
+                seat: seat(sale, admits),
             });
         }
-        views
+        Ok(views)
     }
 }
 
@@ -162,7 +165,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             tax,
             gross,
             rates: rates(booking),
-            lines: BookingLineView::all_of(query::receipt_record(state, order, at, booking.clone())?),
+            lines: BookingLineView::all_of(state, query::receipt_record(state, order, at, booking.clone())?)?,
         });
     }
     Ok(views)

@@ -17,6 +17,7 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, acting};
+use crate::model::days::DaysView;
 use crate::model::line_category::LineCategory;
 use crate::model::sales::{CauseView, RefundView, SaleView};
 use crate::model::seat::SeatView;
@@ -46,6 +47,7 @@ struct StatementLine {
     open_refund: Option<RefundStatus>,
     is_show_cancelled: bool,
     category: LineCategory,
+    admits: DaysView,
 }
 
 impl StatementLine {
@@ -70,7 +72,10 @@ impl StatementLine {
             resale: self.is_resale,
             organised: self.record.sale.show.is_some_and(|show| order.shows.contains(&show)),
             sold_at: (sale.sold_ms > 0).then(|| rfc3339(sale.sold_ms)),
-            seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()),
+            seat: SeatView {
+                admits: self.admits.clone(),
+                ..SeatView::of(sale.show, &sale.details, sale.zone.as_deref())
+            },
             category: self.category.clone(),
         }
     }
@@ -108,6 +113,7 @@ fn statement(
             ticket.as_ref().map(|ticket| LineCategory::read(state, &order, record.ticket, ticket)).transpose()?;
         let show = record.sale.show.map_or(Ok(None), |show| query::show(state, show))?;
         rows.push(StatementLine {
+            admits: ticket.as_ref().map(DaysView::of).unwrap_or_default(),
             open_refund: open_refund(state, &record, &order)?,
             is_show_cancelled: show.is_some_and(|show| show.is_cancelled()),
             record,

@@ -17,8 +17,6 @@ use crate::storage::tables::Table;
 pub struct PaymentRequest {
     /// The sale as it will be booked. It has no receipt.
     pub record: BookingRecord,
-    /// The ticket of each line of the booking.
-    pub tickets: Vec<Ticket>,
     pub seller: Option<Profile>,
     pub customer: Vec<CustomerLine>,
 }
@@ -65,7 +63,7 @@ pub fn payment_request<S: Read>(
         external_id: order.tagged.external_id.clone(),
     };
     let seller = profile(state, transfer.organiser)?;
-    Ok(Some(PaymentRequest { record, tickets, seller, customer: customer(state, id, order)? }))
+    Ok(Some(PaymentRequest { record, seller, customer: customer(state, id, order)? }))
 }
 
 /// Returns an order, if it was to be paid by a bank transfer to this organiser.

@@ -25,11 +25,20 @@ pub fn list(items: Vec<String>) -> String {
 
 /// Names days by their numbers and their dates, such as `2031-07-05`: `Sat 5 Jul`, or `Fri 4 Jul – Sun 6 Jul`.
 pub fn days<'a>(days: impl IntoIterator<Item = (u32, &'a str)>) -> String {
+    days_in(DateStyle::WithoutYear, days)
+}
+
+/// Like [`days`], with the year, which a receipt needs.
+pub fn days_with_year<'a>(days: impl IntoIterator<Item = (u32, &'a str)>) -> String {
+    days_in(DateStyle::Full, days)
+}
+
+fn days_in<'a>(style: DateStyle, days: impl IntoIterator<Item = (u32, &'a str)>) -> String {
     let name = |(_, date): &(u32, &str)| {
         let mut parts = date.split('-');
         let (year, month, day) =
             (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
-        Some(Locale::current().date(DateStyle::WithoutYear, LocalTime { year, month, day, hour: 0, minute: 0 }))
+        Some(Locale::current().date(style, LocalTime { year, month, day, hour: 0, minute: 0 }))
     };
     let days: Vec<_> = days.into_iter().collect();
     let runs = days.chunk_by(|one, next| one.0 + 1 == next.0).flat_map(|run| match run {

@@ -6,7 +6,7 @@
 //! A file is a message of RFC 5546. A calendar replaces or cancels the entry with its `UID` if the `SEQUENCE` is higher,
 //! or if that is equal and the `DTSTAMP` is later.
 
-use std::ops::Range;
+use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use xxhash_rust::xxh3::xxh3_64;
@@ -24,8 +24,8 @@ pub struct Entry {
     pub name: String,
     pub starts_ms: u64,
     pub ends_ms: Option<u64>,
-    /// The start of the first day and the end of the last, for a ticket that names days. Empty for an add-on.
-    pub days_ms: Option<Range<u64>>,
+    /// The days that a ticket names. `None` for all days, and empty for an add-on.
+    pub days: Option<Vec<Day>>,
     /// With its city. Empty if it is not known.
     pub venue: String,
     /// Empty for a show without a ticket.
@@ -37,18 +37,53 @@ pub struct Entry {
     pub is_cancelled: bool,
 }
 
+/// One day of a show.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Day {
+    /// Counts from the start of the show, so it stays the same when the show moves.
+    pub number: u32,
+    pub starts_ms: u64,
+    pub ends_ms: Option<u64>,
+}
+
 impl Entry {
-    fn event(&self) -> (u64, &str, &str) {
+    fn show(&self) -> (u64, &str, &str) {
         (self.starts_ms, &self.name, &self.venue)
     }
 }
 
-/// Returns the start and the end of an event: those of its show, or the days of its tickets if they all name days.
-fn times_ms(event: &[&Entry]) -> (u64, Option<u64>) {
-    let named: Option<Vec<&Range<u64>>> = event.iter().map(|entry| entry.days_ms.as_ref()).collect();
-    let days = named.unwrap_or_default().into_iter().filter(|days| !days.is_empty()).cloned();
-    let all = days.reduce(|one, other| one.start.min(other.start)..one.end.max(other.end));
-    all.map_or((event[0].starts_ms, event[0].ends_ms), |all| (all.start, Some(all.end)))
+/// A `VEVENT`: a whole show, or one of its days.
+struct Event<'a> {
+    day: Option<Day>,
+    /// The entry that describes it.
+    entry: &'a Entry,
+    seats: Vec<&'a str>,
+}
+
+/// Returns the events of one show. If all its tickets name days, each day has its own, because a buyer may get the
+/// files of other days from other orders.
+fn events_of<'a>(show: &[&'a Entry]) -> Vec<Event<'a>> {
+    let mut days = BTreeMap::new();
+    for entry in show {
+        for day in entry.days.iter().flatten() {
+            days.entry(day.number).or_insert((*day, *entry));
+        }
+    }
+    let event = |day: Option<Day>, entry: &'a Entry| {
+        let is_for_day = |own: &Entry| match (day, &own.days) {
+            (Some(day), Some(own)) => own.is_empty() || own.iter().any(|it| it.number == day.number),
+            _ => true,
+        };
+        Event {
+            day,
+            entry,
+            seats: show.iter().copied().filter(|it| is_for_day(it)).map(|it| it.seat.as_str()).collect(),
+        }
+    };
+    match show.iter().copied().find(|entry| entry.days.is_none()) {
+        None if !days.is_empty() => days.into_values().map(|(day, entry)| event(Some(day), entry)).collect(),
+        for_all_days => vec![event(None, for_all_days.unwrap_or(show[0]))],
+    }
 }
 
 /// The shop, which is the `ORGANIZER` of its entries: it alone may change them.
@@ -68,25 +103,26 @@ pub struct File {
     pub text: String,
 }
 
-/// Returns the calendar file. Entries of one name, start and venue become one event, which is the first of them with
-/// the seats of all.
+/// Returns the calendar file. Entries of one name, start and venue become one event with the seats of all, or one
+/// for each of their days.
 pub fn file(publisher: Publisher<'_>, now_ms: u64, entries: &[Entry]) -> File {
     let site = publisher.site.trim_end_matches('/');
     let host = site.rsplit('/').next().unwrap_or_default();
     let mut entries: Vec<&Entry> = entries.iter().collect();
-    entries.sort_by_key(|entry| entry.event());
-    let events: Vec<&[&Entry]> = entries.chunk_by(|a, b| a.event() == b.event()).collect();
+    entries.sort_by_key(|entry| entry.show());
+    let events: Vec<Event> = entries.chunk_by(|a, b| a.show() == b.show()).flat_map(events_of).collect();
     // A `CANCEL` is about one `UID` (RFC 5546, 3.2.5).
-    let method = if matches!(events[..], [event] if event[0].is_cancelled) { "CANCEL" } else { "PUBLISH" };
+    let method = if matches!(&events[..], [event] if event.entry.is_cancelled) { "CANCEL" } else { "PUBLISH" };
     let address = publisher.email.map_or(site.into(), |email| format!("mailto:{email}"));
     // A parameter's value has no escapes (RFC 5545, 3.1).
     let organiser = publisher.name.replace(|character: char| character == '"' || character.is_control(), "");
     let mut lines: Vec<String> =
         ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Holdfast//Tickets//EN"].map(String::from).to_vec();
     lines.push(format!("METHOD:{method}"));
-    for event in events {
-        let Entry { identity, sequence, name, venue, notes, page, is_cancelled, .. } = event[0];
-        let (starts_ms, ends_ms) = times_ms(event);
+    for Event { day, entry, seats } in events {
+        let Entry { identity, sequence, name, venue, notes, page, is_cancelled, .. } = entry;
+        let (starts_ms, ends_ms) = day.map_or((entry.starts_ms, entry.ends_ms), |day| (day.starts_ms, day.ends_ms));
+        let identity = day.map_or_else(|| identity.clone(), |day| format!("{identity} day {}", day.number));
         lines.extend([
             "BEGIN:VEVENT".to_string(),
             format!("UID:{:016x}@{host}", xxh3_64(identity.as_bytes())),
@@ -98,7 +134,7 @@ pub fn file(publisher: Publisher<'_>, now_ms: u64, entries: &[Entry]) -> File {
         ]);
         lines.extend(ends_ms.map(|ms| format!("DTEND:{}", compact(ms))));
         lines.extend(is_cancelled.then(|| "STATUS:CANCELLED".to_string()));
-        let description = event.iter().map(|entry| &entry.seat).chain(notes).map(String::as_str);
+        let description = seats.into_iter().chain(notes.iter().map(String::as_str));
         let description: Vec<&str> = description.filter(|line| !line.is_empty()).collect();
         let texts = [("LOCATION", venue.clone()), ("DESCRIPTION", description.join("\n"))];
         let given = texts.iter().filter(|(_, text)| !text.is_empty());
@@ -156,6 +192,41 @@ fn as_integer(sequence: u64) -> u64 {
 mod tests {
     use super::*;
 
+    /// Returns the `UID`, the start and the description of each event in the file of tickets for these days.
+    fn events(tickets: &[(&str, Option<&[u32]>)]) -> Vec<[String; 3]> {
+        let day = |number: &u32| Day { number: *number, starts_ms: u64::from(*number) * 86_400_000, ends_ms: None };
+        let entry = |(seat, days): &(&str, Option<&[u32]>)| Entry {
+            identity: "festival".into(),
+            sequence: 1,
+            name: "Festival".into(),
+            starts_ms: 90_000_000,
+            ends_ms: None,
+            days: days.map(|days| days.iter().map(day).collect()),
+            venue: String::new(),
+            seat: (*seat).into(),
+            notes: Vec::new(),
+            page: String::new(),
+            is_cancelled: false,
+        };
+        let shop = Publisher { name: "Hall", site: "https://tickets.example", email: None };
+        let text = file(shop, 0, &Vec::from_iter(tickets.iter().map(entry))).text;
+        let value =
+            |event: &str, name: &str| event.lines().find_map(|line| line.strip_prefix(name)).unwrap().to_string();
+        let read = |event: &str| ["UID:", "DTSTART:", "DESCRIPTION:"].map(|name| value(event, name));
+        text.split("BEGIN:VEVENT").skip(1).map(read).collect()
+    }
+
+    #[test]
+    fn each_day_of_a_ticket_has_its_own_event() {
+        let both = events(&[("Shirt", Some(&[])), ("Ends", Some(&[1, 3])), ("Sunday", Some(&[3]))]);
+        let told = Vec::from_iter(both.iter().map(|[_, start, seats]| format!("{start} {seats}")));
+        assert_eq!(told, ["19700102T000000Z Shirt\\nEnds", "19700104T000000Z Shirt\\nEnds\\nSunday"]);
+        assert_eq!(events(&[("Sunday", Some(&[3]))])[0][0], both[1][0], "another order replaces only its own day");
+        let whole = events(&[("Sunday", Some(&[3])), ("Pass", None)]);
+        assert_eq!((whole.len(), whole[0][1].as_str()), (1, "19700102T010000Z"));
+        assert!(both[0][0] != both[1][0] && both.iter().all(|[uid, ..]| *uid != whole[0][0]), "{both:?} {whole:?}");
+    }
+
     #[test]
     fn a_written_calendar_is_read_back() {
         let name = format!("Dvořák; \"Rusalka\", {}", "Akt eins\\zwei – ".repeat(8));
@@ -165,7 +236,7 @@ mod tests {
             name: name.clone(),
             starts_ms: 1_942_798_200_000,
             ends_ms: Some(1_942_801_800_000),
-            days_ms: None,
+            days: None,
             venue: "Dodger Stadium, Los Angeles".into(),
             seat: format!("Row 4, seat {seat}"),
             notes: vec!["Doors open 18:00".into(), String::new()],
@@ -179,12 +250,6 @@ mod tests {
             assert!(content_type.ends_with("; method=PUBLISH") && text.contains("\r\nMETHOD:PUBLISH\r\n"), "{text}");
             assert_eq!(text.matches("BEGIN:VEVENT").count(), entries.len(), "{text}");
         }
-        // Day tickets and an add-on, and then a ticket for all days too.
-        let of_days = |days_ms| Entry { days_ms, ..entry(7) };
-        let mut entries = [86_400_000..90_000_000, 0..0, 3_600_000..7_200_000].map(Some).map(of_days).to_vec();
-        assert_eq!(times_ms(&Vec::from_iter(&entries)), (3_600_000, Some(90_000_000)));
-        entries.push(entry(8));
-        assert_eq!(times_ms(&Vec::from_iter(&entries)), (entry(8).starts_ms, entry(8).ends_ms));
         let File { content_type, text: file } = file(shop, 1_925_089_445_000, &[entry(7), entry(8)]);
         assert_eq!(content_type, "text/calendar; charset=utf-8; method=CANCEL");
         assert!(file.ends_with("END:VEVENT\r\nEND:VCALENDAR\r\n"), "{file}");

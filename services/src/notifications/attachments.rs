@@ -7,7 +7,7 @@ use holdfast_printing::{Code, calendar, pdf, receipt};
 
 use super::brand::Brand;
 use super::content::{CancelledEntry, EmailContent};
-use super::format::{Details, price};
+use super::format::{Day, Details, price};
 use super::passes::{CalendarKey, Pass};
 
 #[derive(Default)]
@@ -114,13 +114,18 @@ fn entries(content: &EmailContent) -> Vec<calendar::Entry> {
 
 fn entry(content: &EmailContent, key: &CalendarKey, details: &Details, page: String) -> Option<calendar::Entry> {
     let (venue, notes) = described(content, details);
+    let day = |day: &Day| calendar::Day {
+        number: day.number,
+        starts_ms: day.starts_at.ms,
+        ends_ms: day.ends_at.map(|end| end.ms),
+    };
     Some(calendar::Entry {
         identity: key.id.clone(),
         sequence: key.sequence,
         name: details.event().into(),
         starts_ms: details.starts_at?.ms,
         ends_ms: details.show_id.and_then(|id| content.shows.get(&id)?.ends_at).map(|end| end.ms),
-        days_ms: details.days_ms(),
+        days: details.days.as_ref().map(|_| details.day_times.iter().map(day).collect()),
         venue,
         seat: if details.days.is_some() { details.short_name() } else { details.place() },
         notes: notes.lines(),

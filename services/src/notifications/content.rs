@@ -12,7 +12,7 @@ use holdfast_language::t;
 use holdfast_ledger::id::{Id, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 
-use super::format::Details;
+use super::format::{Day, Details, days_label};
 use super::origin::Origin;
 use super::passes::{CalendarKey, Pass};
 use super::receipts::Receipt;
@@ -80,8 +80,6 @@ pub(super) struct EmailLine {
     pub(super) price: String,
     /// The ticket whose code belongs to this line. A ticket that its seller sends has none.
     pub(super) code_of: Option<TicketId>,
-    /// The days of a day ticket.
-    pub(super) days: Option<String>,
 }
 
 /// A show, named once, and its tickets.
@@ -94,6 +92,10 @@ pub(super) struct Group {
     pub(super) venue: String,
     pub(super) notes: ShowNotes,
     pub(super) lines: Vec<EmailLine>,
+    /// The days that its tickets name, by their numbers.
+    pub(super) days: BTreeMap<u32, Day>,
+    /// Whether one of its tickets is for all days.
+    has_all_days: bool,
 }
 
 impl Group {
@@ -106,7 +108,20 @@ impl Group {
             venue: details.venue.clone().unwrap_or_default(),
             notes: ShowNotes::default(),
             lines: Vec::new(),
+            days: BTreeMap::new(),
+            has_all_days: false,
         }
+    }
+
+    pub(super) fn add(&mut self, line: EmailLine, details: &Details) {
+        self.lines.push(line);
+        self.days.extend(details.day_times.iter().map(|day| (day.number, day.clone())));
+        self.has_all_days |= details.days.is_none();
+    }
+
+    /// Names the days of its tickets, if they all name some.
+    pub(super) fn own_days(&self) -> Option<String> {
+        days_label(self.days.values()).filter(|_| !self.has_all_days)
     }
 
     pub(super) fn is_same_show(&self, other: &Group) -> bool {
@@ -295,7 +310,7 @@ impl EmailContent {
 
     /// Adds a name and its value below the tickets.
     pub(super) fn line(mut self, title: impl Into<String>, value: impl Into<String>) -> EmailContent {
-        self.lines.push(EmailLine { title: title.into(), price: value.into(), code_of: None, days: None });
+        self.lines.push(EmailLine { title: title.into(), price: value.into(), code_of: None });
         self
     }
 

@@ -34,10 +34,15 @@ pub(super) struct Details {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Day {
-    number: u32,
+    pub(super) number: u32,
     date: String,
-    starts_at: Time,
-    ends_at: Option<Time>,
+    pub(super) starts_at: Time,
+    pub(super) ends_at: Option<Time>,
+}
+
+/// Names days: `Sat 5 Jul and Sun 6 Jul`. `None` if there are none.
+pub(super) fn days_label<'a>(days: impl IntoIterator<Item = &'a Day>) -> Option<String> {
+    Some(display::days(days.into_iter().map(|day| (day.number, day.date.as_str())))).filter(|days| !days.is_empty())
 }
 
 impl Details {
@@ -47,17 +52,19 @@ impl Details {
 
     /// Returns the days that it names: `Sat 5 Jul and Sun 6 Jul`.
     pub(super) fn named_days(&self) -> Option<String> {
-        let days = display::days(self.day_times.iter().map(|day| (day.number, day.date.as_str())));
-        Some(days).filter(|days| !days.is_empty())
+        days_label(&self.day_times)
     }
 
-    /// Returns the time from the first to the last day that it names. It is empty for an add-on.
+    /// Returns the days that it names with their year, or else the start.
     #[cfg(not(madsim))]
-    pub(super) fn days_ms(&self) -> Option<std::ops::Range<u64>> {
-        let Some((first, last)) = self.day_times.first().zip(self.day_times.last()) else {
-            return self.is_add_on().then_some(0..0);
-        };
-        Some(first.starts_at.ms..last.ends_at?.ms)
+    pub(super) fn when_with_year(&self) -> Option<String> {
+        let days = display::days_with_year(self.day_times.iter().map(|day| (day.number, day.date.as_str())));
+        Some(days).filter(|days| !days.is_empty()).or_else(|| self.starts_in_full())
+    }
+
+    /// Returns the details of a ticket for only this day.
+    pub(super) fn on(&self, day: &Day) -> Details {
+        Details { days: Some(vec![day.number]), day_times: vec![day.clone()], ..self.clone() }
     }
 
     pub(super) fn is_sent_by_seller(&self) -> bool {

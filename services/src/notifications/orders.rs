@@ -148,11 +148,19 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
     for (id, details, price) in tickets {
         first.get_or_insert_with(|| details.event_and_day());
         let code_of = (!details.is_sent_by_seller()).then_some(id);
-        let line = EmailLine { title: details.short_name(), price, code_of, days: details.named_days() };
-        let own = Group::of(details);
+        let line = EmailLine { title: details.short_name(), price, code_of };
+        let mut own = Group::of(details);
         match groups.iter_mut().find(|group| group.is_same_show(&own)) {
-            Some(group) => group.lines.push(line),
-            None => groups.push(Group { lines: vec![line], ..own }),
+            Some(group) => group.add(line, details),
+            None => {
+                own.add(line, details);
+                groups.push(own);
+            }
+        }
+    }
+    for group in &mut groups {
+        if let Some(days) = group.own_days() {
+            group.starts = days;
         }
     }
     let event = match (first, groups.len()) {

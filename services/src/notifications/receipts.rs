@@ -155,7 +155,15 @@ impl Receipt {
             // The title of a loose ticket need not name its event.
             let event = details.event_name.clone().filter(|name| !details.title.starts_with(name.as_str()));
             let add_on = details.is_add_on().then(|| t!("add-on-no-admission").to_string());
-            let parts = [details.when(), event, details.venue.clone(), Some(details.place()), add_on, resale, discount];
+            let parts = [
+                details.when_with_year(),
+                event,
+                details.venue.clone(),
+                Some(details.place()),
+                add_on,
+                resale,
+                discount,
+            ];
             let parts: Vec<String> = parts.into_iter().flatten().filter(|part| !part.is_empty()).collect();
             let (title, details) = (details.title.clone(), parts.join(" · "));
             receipt::Line { title, details, rate: percent(tax_rate), gross: shown(*gross) }

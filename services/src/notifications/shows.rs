@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use super::brand::LogoView;
 use super::content::EmailContent;
-use super::format::Details;
+use super::format::{Day, Details};
 use super::lookup::found;
 use crate::client::Signed;
 
@@ -34,6 +34,8 @@ pub(super) struct ShowFacts {
     time_zone: Option<String>,
     venue: Option<String>,
     pub(super) picture: Option<PicturePaths>,
+    /// Empty unless it has several days.
+    pub(super) day_times: Vec<Day>,
 }
 
 /// The name, place and start of a show before its last move.
@@ -130,7 +132,8 @@ pub(super) async fn described(api: &Signed, mut content: EmailContent) -> Result
         let Some(show) = content.shows.get(&id) else { continue };
         group.venue = show.with_city(&group.venue);
         if has_tickets {
-            group.notes = show.notes(content.time_ms);
+            let notes = show.notes(content.time_ms);
+            group.notes = if group.own_days().is_some() { notes.of_day_ticket() } else { notes };
         }
     }
     content.reply_to = contact(&content);

@@ -17,7 +17,7 @@ fn entry(visit: &Visit, show: &Show) -> Option<Entry> {
         name: show.name.clone(),
         starts_ms: show.as_seat().starts_ms()?,
         ends_ms: show.ends_ms(),
-        days_ms: None,
+        days: None,
         venue: show.full_address(),
         seat: String::new(),
         notes: show.notes(visit.now_ms()).lines(),

@@ -15,7 +15,7 @@ use crate::model::refunds::TicketRefund;
 use crate::model::seat::SeatView;
 use crate::routes::admission;
 use crate::routes::line_changes::LineChange;
-use crate::routes::order_details::OrderDetails;
+use crate::routes::order_details::{OrderDetails, exchanged_sales};
 
 impl<'a> OrderView<'a> {
     pub fn new(id: OrderId, order: &'a Order, time: ReadTime, extensions_max: u32) -> OrderView<'a> {
@@ -132,6 +132,9 @@ impl<'a> OrderView<'a> {
             line.gate = admission.and_then(admission::gate).map(Cow::from);
         }
         self.refunds = details.money_back.get(&self.id).map(|back| back.refunds.clone()).unwrap_or_default();
+        for (old, days) in self.exchanged.iter_mut().zip(details.exchanged_days.get(&self.id).into_iter().flatten()) {
+            old.seat.admits = days.clone();
+        }
         self.refund_request = details.refund_request(self.id);
         self.from_waiting_list = details.from_waiting_list.contains(&self.id);
         self.name = details.names.get(&self.id).map(Cow::from);
@@ -144,12 +147,9 @@ impl<'a> OrderView<'a> {
     }
 }
 
-/// Returns the tickets that an order has exchanged and not got back, each once.
 fn exchanged(order: &Order) -> Vec<SeenTicket<'_>> {
-    let mut seen: std::collections::BTreeSet<_> = order.lines.iter().map(|line| line.ticket).collect();
-    let sales = order.exchanged().iter().filter(|old| seen.insert(old.ticket)).map(|old| &old.sale);
-    sales
-        .map(|sale| SeenTicket {
+    exchanged_sales(order)
+        .map(|(_, sale)| SeenTicket {
             title: Cow::from(&sale.title),
             seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()),
         })

@@ -1,6 +1,8 @@
 //! A festival: its shared capacity, its day tickets and its add-ons, from the sale to the door.
 
 use holdfast_testkit::client::Client;
+use holdfast_testkit::gates::{buy, show_at, tonight};
+use holdfast_testkit::shows::Show;
 use serde_json::{Value, json};
 
 use super::{Gate, festival, one_of_each};
@@ -107,5 +109,78 @@ async fn an_add_on_is_listed_and_admitted_only_at_its_gate() {
     for ids in [json!([]), json!([show.id]), json!(["x"]), json!(pass)] {
         let body = json!({"name": "Wrong", "categoryIds": ids});
         rejected(&show.send("POST", "/gates", body).await, 400, "invalid", Some("categoryIds"));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_gate_names_the_limit_of_its_categories() {
+    let (mut show, [pass, ..]) = festival(&Client::new().await).await;
+    let response = show.send("POST", "/gates", json!({"name": "All", "categoryIds": vec![pass; 201]})).await.is(400);
+    assert_eq!(response.body["errors"][0]["message"], "Must be a list of at most 200 ids of categories");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_ticket_at_the_door_has_the_add_ons_of_its_holder() {
+    let ((mut show, [pass, _, _, workshop]), buyer) = (festival(&Client::new().await).await, Client::new().await);
+    let own = one_of_each(&show, &buyer, &[&pass]).await;
+    let other = one_of_each(&show, &Client::new().await, &[&pass]).await;
+    let mut add_ons = Vec::new();
+    for _ in 0..3 {
+        add_ons.extend(one_of_each(&show, &buyer, &[&workshop]).await);
+    }
+    let main = Gate::of(&show.organiser, &show.id, "Main").await;
+    let tent = Gate::new(&show.organiser, &show.id, json!({"name": "Tent", "categoryIds": [workshop]})).await;
+    assert_eq!(tent.verdict(&add_ons[0], "1").await, "in");
+
+    let named = main.scan(&own[0], "2").await["ticket"]["addOns"].clone();
+    let [used, unused] =
+        [(1, true), (2, false)].map(|(n, used)| json!({"category": "Workshop", "quantity": n, "used": used}));
+    assert!(named == json!([used, unused]) || named == json!([unused, used]), "{named}");
+    assert_eq!(main.scan(&other[0], "3").await["ticket"]["addOns"], Value::Null);
+    assert_eq!(json!(each(&main.get("door-list").await.is(200).body, "addOns")), json!([named, null]));
+
+    let listed = show.send("GET", "/guests?addOns=true", Value::Null).await.is(200).body;
+    assert_eq!(each(&listed, "category"), ["Workshop"; 3]);
+    let search = format!("guests?addOns=true&q={}", listed[0]["orderId"].as_str().unwrap());
+    assert_eq!(main.get(&search).await.is(200).body, json!([]), "a gate lists only its categories");
+    assert_eq!(each(&tent.get(&search).await.is(200).body, "category"), ["Workshop"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_receipt_keeps_the_days_of_its_sale_when_the_show_moves() {
+    let (mut organiser, buyer) = (Client::new().await, Client::new().await);
+    organiser.put("/api/organisers/me", json!({"name": "Folk"})).await.is(200);
+    let times = json!({"startsAt": "2031-07-04T14:00", "endsAt": "2031-07-06T23:00", "timeZone": "Europe/Berlin"});
+    let mut show = Show::draft(&organiser, times).await;
+    show.category(json!({"name": "Saturday", "price": 20, "capacity": 9, "days": [2]})).await;
+    show.publish().await;
+    let order = buy(&show, &buyer, 1).await[0]["orderId"].as_str().unwrap().to_string();
+    let receipts = format!("/api/orders/{order}/receipts");
+    let issued = buyer.clone().until(&receipts, |read| read.body[0].is_object()).await.body;
+    assert_eq!(each(&issued[0]["lines"][0]["dayTimes"], "date"), ["2031-07-05"]);
+
+    show.send("PATCH", "", json!({"startsAt": "2031-08-01T10:00"})).await.is(200);
+    assert_eq!(buyer.clone().get(&receipts).await.is(200).body, issued);
+    let sales = organiser.get("/api/sales").await.is(200).body;
+    assert_eq!(each(&sales[0]["dayTimes"], "date"), ["2031-08-02"], "the list of sales follows the move");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_ticket_that_was_never_paid_is_not_called_refunded() {
+    let mut show = show_at(&Client::new().await, &tonight(), 40).await;
+    let gate = Gate::of(&show.organiser, &show.id, "Main").await;
+    for (method, action, status, reason) in
+        [("cash", "refund", 202, "refunded"), ("invoice", "unpaid", 200, "not_complete")]
+    {
+        let order = show.send("POST", "/issue", json!({"quantity": 1, "method": method})).await.is(201).id();
+        let ticket = show.send("GET", &format!("/orders/{order}/tickets"), Value::Null).await.is(200).body[0].clone();
+        show.send("POST", &format!("/orders/{order}/{action}"), json!({})).await.is(status);
+
+        assert_eq!(gate.verdict(&ticket, "1").await, reason);
+        let checked = show.organiser.post("/api/tickets/verify", json!({"token": ticket["code"]})).await.is(200);
+        assert_eq!(checked.body["reason"], reason);
+        let scan = json!({"scanId": "2", "ticketId": ticket["ticketId"], "orderId": order, "scannedAt": tonight()});
+        assert_eq!(gate.post("scans/offline", json!({"scans": [scan]})).await.is(200).body[0]["conflict"], reason);
+        assert_eq!(gate.get("conflicts").await.is(200).body[0]["reason"], reason);
     }
 }

@@ -1,11 +1,13 @@
 //! The email with the tickets of an order, after staff have exchanged some.
 
+use std::collections::BTreeSet;
+
 use holdfast_events::order_number::order_number;
 use holdfast_intake::display;
 
 use super::prelude::*;
 use crate::notifications::content::CancelledEntry;
-use crate::notifications::format::Details;
+use crate::notifications::format::{Day, Details};
 use crate::notifications::passes::{CalendarKey, Pass};
 use crate::notifications::shows::ShowFacts;
 
@@ -44,20 +46,44 @@ fn no_longer_valid(old: &Details) -> String {
     t!("email-no-longer-valid", event = old.event_and_day(), ticket = old.short_name())
 }
 
-/// Returns the calendar entries of the coming dates that the order has left, and for which its buyer has no ticket.
+/// Returns the calendar entries that a buyer with these tickets of a show has: the numbers of days, or `None` for the
+/// whole show.
+fn entries_of(tickets: &[&Details]) -> BTreeSet<Option<u32>> {
+    let days = tickets.iter().flat_map(|ticket| &ticket.day_times).map(|day| Some(day.number));
+    let mut entries: BTreeSet<_> = days.collect();
+    if tickets.iter().any(|ticket| ticket.days.is_none()) || (entries.is_empty() && !tickets.is_empty()) {
+        entries.insert(None);
+    }
+    entries
+}
+
+/// Returns the calendar entries of the coming dates and days that the order has left, and for which its buyer has no
+/// ticket.
 async fn left_dates(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<Vec<CancelledEntry>, HandlerError> {
     let path = format!("/api/services/users/{}/tickets?upcoming=true", order.buyer);
     let Some(held) = found(mailer.api.get::<Vec<Pass>>(&path).await)? else { return Ok(Vec::new()) };
-    let mut seen: Vec<_> = held.iter().filter_map(|pass| pass.details.show_id).collect();
-    let mut entries = Vec::new();
-    for old in order.exchanged.iter().rev().filter(|old| old.starts_at.is_some_and(|at| at.ms > about.time_ms)) {
-        let Some(id) = old.show_id.filter(|id| !seen.contains(id) && entries.len() < CANCELLED_MAX) else { continue };
-        seen.push(id);
-        if let Some(show) = ShowFacts::read(&mailer.api, id).await? {
-            // With the same sequence, the later file wins, so a ticket that they buy later restores the entry.
-            let key = CalendarKey { id: display::calendar_id_of_show(id), sequence: show.version };
-            entries.push(CancelledEntry { key, details: Details { show_id: Some(id), ..show.details() } });
+    let (mut seen, mut entries, mut dates) = (BTreeSet::new(), Vec::new(), 0);
+    for id in order.exchanged.iter().rev().filter_map(|old| old.show_id) {
+        if dates == CANCELLED_MAX || !seen.insert(id) {
+            continue;
         }
+        let old: Vec<&Details> = order.exchanged.iter().filter(|it| it.show_id == Some(id)).collect();
+        let kept: Vec<&Details> = held.iter().map(|pass| &pass.details).filter(|it| it.show_id == Some(id)).collect();
+        let left = &entries_of(&old) - &entries_of(&kept);
+        if left.is_empty() {
+            continue;
+        }
+        let Some(show) = ShowFacts::read(&mailer.api, id).await? else { continue };
+        let whole = Details { show_id: Some(id), ..show.details() };
+        let is_coming = |day: &&Day| left.contains(&Some(day.number)) && day.starts_at.ms > about.time_ms;
+        let mut coming: Vec<Details> = show.day_times.iter().filter(is_coming).map(|day| whole.on(day)).collect();
+        if left.contains(&None) && old.iter().any(|it| it.starts_at.is_some_and(|at| at.ms > about.time_ms)) {
+            coming.push(whole);
+        }
+        dates += usize::from(!coming.is_empty());
+        // With the same sequence, the later file wins, so a ticket that they buy later restores the entry.
+        let key = CalendarKey { id: display::calendar_id_of_show(id), sequence: show.version };
+        entries.extend(coming.into_iter().map(|details| CancelledEntry { key: key.clone(), details }));
     }
     Ok(entries)
 }

@@ -22,7 +22,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::prelude::*;
 use super::waiting::WAITING;
 use crate::notifications::content::{CancelledEntry, Group};
-use crate::notifications::format::Details;
+use crate::notifications::format::{Details, days_label};
 use crate::notifications::passes::CalendarKey;
 use crate::notifications::shows::ShowFacts;
 
@@ -135,12 +135,8 @@ impl Notices {
                 finish(with_message(content, &show), about, notice, listed)
             }
             NoticeKind::Cancellation => {
-                let key = calendar_key(mailer, notice, &facts).await?;
-                let entry = key.map(|key| CancelledEntry { key, details: show.details(notice.show_id) });
-                EmailContent {
-                    cancelled_entries: entry.into_iter().collect(),
-                    ..cancelled(about, notice, &show, listed)
-                }
+                let cancelled_entries = calendar_entries(mailer, notice, show.details(notice.show_id), &facts).await?;
+                EmailContent { cancelled_entries, ..cancelled(about, notice, &show, listed) }
             }
             NoticeKind::Move => moved(about, notice, &show, &facts, listed, now_ms),
             NoticeKind::Message => message(about, notice, &show, listed),
@@ -178,6 +174,28 @@ impl Handler for Notices {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
         self.tell(received).boxed()
     }
+}
+
+/// Returns the entries that the recipient's calendar may have: the whole show, and each day that their tickets name.
+async fn calendar_entries(
+    mailer: &Mailer,
+    notice: &Notice,
+    whole: Details,
+    show: &ShowFacts,
+) -> Result<Vec<CancelledEntry>, HandlerError> {
+    let Some(key) = calendar_key(mailer, notice, show).await? else { return Ok(Vec::new()) };
+    let mut all = vec![whole.clone()];
+    if !show.day_times.is_empty()
+        && let Some(tickets) = mailer.tickets(&notice.ticket_ids).await?
+    {
+        all.extend(tickets.groups.iter().flat_map(|group| group.days.values()).map(|day| whole.on(day)));
+    }
+    Ok(all.into_iter().map(|details| CancelledEntry { key: key.clone(), details }).collect())
+}
+
+/// Names the days of the day tickets in a list.
+fn named_days(listed: &Purchase) -> Option<String> {
+    days_label(listed.groups.iter().flat_map(|group| group.days.values()))
 }
 
 /// Returns the key of the recipient's calendar entry, with a higher sequence than their earlier files have. An entry of
@@ -241,15 +259,9 @@ fn moved(
     now_ms: u64,
 ) -> EmailContent {
     let (time, place) = (show.time(show.starts_at), facts.with_city(&show.venue));
-    let mut days: Vec<&str> = Vec::new();
-    for own in listed.groups.iter().flat_map(|group| &group.lines).filter_map(|line| line.days.as_deref()) {
-        if !days.contains(&own) {
-            days.push(own);
-        }
-    }
-    let news = match days.is_empty() {
-        true => t!("email-event-now-takes-place", time, place),
-        false => t!("email-event-now-begins-days", time, place, days = days.join("; ")),
+    let news = match named_days(&listed) {
+        None => t!("email-event-now-takes-place", time, place),
+        Some(days) => t!("email-event-now-begins-days", time, place, days),
     };
     let content = begin(MOVED, about, notice, t!("moved"), &listed).says(news);
     let content = match &facts.moved {
@@ -283,8 +295,12 @@ fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purch
 }
 
 fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
-    let content = begin(REMINDER, about, notice, t!("reminder"), &listed)
-        .says(t!("email-event-starts-on-show", time = show.time(show.starts_at)))
-        .says(t!("email-open-tickets-once-before"));
+    let time = show.time(show.starts_at);
+    let news = match named_days(&listed) {
+        None => t!("email-event-starts-on-show", time),
+        Some(days) => t!("email-event-starts-days", time, days),
+    };
+    let content =
+        begin(REMINDER, about, notice, t!("reminder"), &listed).says(news).says(t!("email-open-tickets-once-before"));
     finish(content, about, notice, listed)
 }

@@ -27,6 +27,25 @@ async fn an_exchange_names_the_old_ticket_and_cancels_a_date_that_the_buyer_has_
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_exchange_for_another_day_cancels_only_the_day_that_the_buyer_has_left() {
+    let (routes, show, start) = (Routes::with_buyer("Floor"), ShowId(id(20)), "2099-02-01T19:30:00.000Z");
+    let day = |number: u32| json!({ "number": number, "date": format!("2099-02-0{number}"), "startsAt": format!("2099-02-0{number}T05:00:00.000Z") });
+    let old =
+        json!({ "title": "Folk", "showId": show, "startsAt": start, "days": [2, 3], "dayTimes": [day(2), day(3)] });
+    routes.change(format!("GET /api/services/orders/{}", order()), json!({ "exchanged": [old] }));
+    let facts = json!({ "name": "Folk", "startsAt": start, "dayTimes": [day(1), day(2), day(3)] });
+    routes.set(format!("GET /api/shows/{show}"), 200, facts);
+    let pass = json!({
+        "ticketId": ticket(), "orderId": order(), "title": "Folk", "showId": show, "currency": "USD", "code": "NEWCODE",
+        "startsAt": start, "days": [3], "dayTimes": [day(3)], "calendar": { "id": "show", "sequence": 0 },
+    });
+    routes.set(format!("GET /api/services/users/{}/tickets", buyer()), 200, json!([pass]));
+    let post = sent(&routes, &[order_event(EventType::OrderExchanged, 3, OrderStatus::Complete)]).await;
+    let files = tickets::calendar_lines(&post.0.lock().unwrap()[0], &["METHOD:", "DTSTART:"]);
+    assert_eq!(files, ["METHOD:PUBLISH DTSTART:20990203T050000Z", "METHOD:CANCEL DTSTART:20990202T050000Z"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_silent_import_sends_nothing() {
     let routes = Routes::with_buyer("Floor");
     assert!(!sent(&routes, &[confirmed()]).await.names().is_empty());

@@ -107,7 +107,7 @@ async fn the_newest_email_is_true_after_a_move_back_and_after_a_cancellation() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_move_tells_the_holder_of_a_day_ticket_their_own_day() {
+async fn notices_tell_the_holder_of_a_day_ticket_their_own_day() {
     let routes = Routes::with_buyer("Quartet");
     hold(&routes);
     announce(&routes, 30, 8, "");
@@ -118,6 +118,18 @@ async fn a_move_tells_the_holder_of_a_day_ticket_their_own_day() {
     running.has_handled_all().await;
     let text = &sentences(&post, "show-moved.")[0];
     assert!(text.contains("begins on Tue 8 Apr 2031") && text.contains("day tickets are for Wed 9 Apr"), "{text}");
+
+    let facts = json!({ "name": "Quartet", "organiserId": UserId(id(21)), "dayTimes": [day] });
+    routes.set(format!("GET /api/shows/{}", id(20)), 200, facts);
+    for (job, kind) in [(31, JobKind::Reminder), (32, JobKind::Cancellation)] {
+        announce(&routes, job, 8, "");
+        running.publish(&notice(job, kind, payer())).await;
+        running.has_handled_all().await;
+    }
+    let text = &sentences(&post, "show-reminder.")[0];
+    assert!(text.contains("day tickets are for Wed 9 Apr") && !text.contains("Quartet Tue 8 Apr"), "{text}");
+    let files = tickets::calendar_lines(&post.0.lock().unwrap()[2], &["METHOD:", "DTSTART:"]);
+    assert_eq!(files, ["METHOD:CANCEL DTSTART:20310408T190000Z", "METHOD:CANCEL DTSTART:20310409T050000Z"]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -67,6 +67,15 @@ pub(super) fn text(email: &Email, content_type: &str) -> String {
     String::from_utf8(parts(email, content_type).remove(0).1).expect("UTF-8")
 }
 
+/// Returns the lines of each calendar file that begin with one of these names.
+pub(super) fn calendar_lines(email: &Email, names: &[&str]) -> Vec<String> {
+    let read = |(_, file): (String, Vec<u8>)| {
+        let file = String::from_utf8(file).expect("UTF-8");
+        Vec::from_iter(file.lines().filter(|line| names.iter().any(|name| line.starts_with(name)))).join(" ")
+    };
+    parts(email, "text/calendar").into_iter().map(read).collect()
+}
+
 fn picture(ticket: TicketId) -> Vec<u8> {
     Code::new(&format!("https://tickets.example.org/verify?token=CODE{ticket}")).expect("a code").png()
 }

@@ -5,6 +5,7 @@ use holdfast_api::model::bookings::{
     BookingLineView, CustomerLineView, IssuerView, RateView, ReceiptKind, ReceiptView,
 };
 use holdfast_events::wire::name;
+use holdfast_intake::display::days_with_year;
 use holdfast_language::Locale;
 use holdfast_language::t;
 use holdfast_ledger::money::Currency;
@@ -44,7 +45,10 @@ fn sale(
 ) -> Receipt {
     let shown = |amount: &Amount| amount.shown(currency.code());
     let line = |line: &BookingLineView| {
-        let starts = line.seat.when().map(|when| when.text).unwrap_or_default();
+        let starts = match &line.seat.admits.day_times[..] {
+            [] => line.seat.starts().map(|starts| starts.text).unwrap_or_default(),
+            days => days_with_year(days.iter().map(|day| (day.number, day.date.as_str()))),
+        };
         let add_on = if line.seat.admits.is_add_on() { t!("add-on-no-admission") } else { "" };
         let resale = if line.resale { t!("resale") } else { "" };
         let discount = line.discount.as_ref().map(|name| t!("discount-name", name)).unwrap_or_default();

@@ -2,7 +2,6 @@
 //! members.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 
 use holdfast_api::model::line_category::LineCategory;
 use holdfast_api::model::seat::SeatView;
@@ -77,8 +76,6 @@ pub trait SeatExt {
     fn starts(&self) -> Option<VenueTime>;
     /// Like [`SeatExt::starts`], but for a ticket that names days, it has those in place of the show's start.
     fn when(&self) -> Option<VenueTime>;
-    /// Returns the time from the first to the last day that a ticket names. It is empty for an add-on.
-    fn days_ms(&self) -> Option<Range<u64>>;
     /// Returns the start in milliseconds since the Unix epoch.
     fn starts_ms(&self) -> Option<u64>;
     /// Returns the time until which its show lasts, if that is after the start.
@@ -173,12 +170,6 @@ impl SeatExt for Seat {
         let Some(first) = self.admits.day_times.first() else { return self.starts() };
         let days = days_label(&self.admits.day_times);
         Some(VenueTime { text: days.clone(), local: days.clone(), day: days, ..self.at_venue(&first.starts_at) })
-    }
-
-    fn days_ms(&self) -> Option<Range<u64>> {
-        let days = &self.admits.day_times;
-        let Some((first, last)) = days.first().zip(days.last()) else { return self.admits.is_add_on().then_some(0..0) };
-        Some(first.starts_at.ms()?..last.ends_at?.ms()?)
     }
 
     fn starts_ms(&self) -> Option<u64> {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use holdfast_api::for_pages::CalendarKey;
+use holdfast_api::model::days::DayView;
 use holdfast_intake::display::ShowNotes;
 use holdfast_language::Locale;
 use holdfast_printing::{calendar, pdf};
@@ -20,6 +21,7 @@ use crate::ui::held::{Held, HeldExt};
 use crate::ui::money::AmountExt;
 use crate::ui::views::{SeatExt, Show, Ticket};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 /// A PDF with more pages is made among the large files, so that no buyer waits behind it.
 const SMALL_PAGES_MAX: usize = 20;
@@ -149,7 +151,12 @@ async fn calendar_of(visit: &Visit, mut tickets: Vec<Held>) -> Result<Response, 
             name: ticket.name().into(),
             starts_ms,
             ends_ms: shows.get(ticket).and_then(Show::ends_ms),
-            days_ms: ticket.seat.days_ms(),
+            days: ticket
+                .seat
+                .admits
+                .days
+                .as_ref()
+                .map(|_| ticket.seat.admits.day_times.iter().filter_map(calendar_day).collect()),
             venue: shows.venue(ticket),
             seat: match ticket.seat.admits.days {
                 Some(_) => ticket.seat.kind_in(&ticket.title, &ticket.category),
@@ -161,6 +168,11 @@ async fn calendar_of(visit: &Visit, mut tickets: Vec<Held>) -> Result<Response, 
         });
     }
     calendar_file(visit, &entries)
+}
+
+fn calendar_day(day: &DayView) -> Option<calendar::Day> {
+    let ends_ms = day.ends_at.and_then(|end| end.ms());
+    Some(calendar::Day { number: day.number, starts_ms: day.starts_at.ms()?, ends_ms })
 }
 
 async fn key_of_loose(visit: &Visit, ticket: &Held) -> Result<CalendarKey, PageError> {

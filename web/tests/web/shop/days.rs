@@ -4,7 +4,6 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_testkit::clock;
 use holdfast_testkit::gates::{Gate, festival, one_of_each};
 use holdfast_testkit::shows::Show;
-use holdfast_testkit::shows::Show;
 use serde_json::json;
 
 use crate::browser::Browser;
@@ -160,7 +159,7 @@ async fn the_organisers_files_have_each_day_and_each_add_on() {
     let add_on = order["tickets"].as_array().unwrap().iter().find(|it| it["categoryId"] == shirt.as_str()).unwrap();
     let question = api.get(&show.path("")).await.is(200).body["questions"][0]["id"].clone();
     let answers = json!([{"questionId": question, "ticketId": add_on["id"], "value": "XXL"}]);
-    buyer.clone().post("/api/payments", json!({"orderId": order["id"], "answers": answers})).await.is(201);
+    buyer.clone().post("/api/payments", json!({"orderId": order["id"], "answers": answers})).await.is(200);
 
     let here = format!("/sell/shows/{}", show.id);
     let list = organiser.get(&format!("{here}/guests")).await.is(200).has("1 of 2 in, on any day").has("Came on ");

@@ -182,8 +182,10 @@ async fn a_gate_names_add_ons_and_unpaid_tickets_offline_too() {
     let issued =
         post("issue", json!({ "categoryId": ids[2], "quantity": 1, "method": "invoice" }), &shop.seller, 201).await;
     let mut tickets = Vec::new();
-    for (order, by) in [(&bought, &buyer), (&issued, &shop.seller)] {
-        let path = format!("/api/orders/{}/tickets", order["id"].as_str().expect("an id"));
+    for (base, order, by) in
+        [("/api".to_string(), &bought, &buyer), (format!("/api/shows/{show}"), &issued, &shop.seller)]
+    {
+        let path = format!("{base}/orders/{}/tickets", order["id"].as_str().expect("an id"));
         let all = shop.ask(ApiRequest::get(path).by(by), 200).await;
         tickets.extend(all.as_array().expect("a list").iter().filter(|it| it["days"].is_null()).cloned());
     }
