@@ -960,6 +960,7 @@ wallet-number-of-total = { $number } von { $total }
 next-ticket = Nächstes Ticket
 wallet-qr-code-ticket = QR-Code des Tickets
 wallet-seller-sends-ticket-no = Der Verkäufer sendet Ihnen dieses Ticket, daher hat es hier keinen Code.
+wallet-seller-is-gone = Das Konto des Verkäufers ist geschlossen. Rechnen Sie daher nicht mit diesem Ticket.
 wallet-see-whether-they-have = Stand ansehen.
 wallet-used-on-time = Verwendet am { $time }
 wallet-pdf-of-all = Alle als PDF

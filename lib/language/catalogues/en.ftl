@@ -953,6 +953,7 @@ wallet-number-of-total = { $number } of { $total }
 next-ticket = Next ticket
 wallet-qr-code-ticket = QR code of the ticket
 wallet-seller-sends-ticket-no = The seller sends you this ticket, so it has no code here.
+wallet-seller-is-gone = The seller’s account is closed, so do not count on this ticket.
 wallet-see-whether-they-have = See whether they have.
 wallet-used-on-time = Used on { $time }
 wallet-pdf-of-all = PDF of all

@@ -964,6 +964,7 @@ wallet-number-of-total = { $number } de { $total }
 next-ticket = Entrada siguiente
 wallet-qr-code-ticket = Código QR de la entrada
 wallet-seller-sends-ticket-no = El vendedor te envía esta entrada, así que aquí no tiene código.
+wallet-seller-is-gone = La cuenta del vendedor está cerrada, así que no cuentes con esta entrada.
 wallet-see-whether-they-have = Mira si ya lo ha hecho.
 wallet-used-on-time = Usada el { $time }
 wallet-pdf-of-all = PDF de todas

@@ -14,7 +14,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::held::{Group, Held, HeldExt, ShowFacts};
 use crate::ui::money::AmountExt;
 use crate::ui::ticket_actions::HeldActionsExt;
-use crate::ui::views::{Seat, SeatExt};
+use crate::ui::views::{Order, Seat, SeatExt};
 use crate::ui::visit::{Visit, go};
 
 /// Tickets of one page. Each code is about a kilobyte, compressed.
@@ -26,6 +26,16 @@ struct Pass {
     ticket: Held,
     /// The code as SVG, so that the page needs no other file. `None` while the ticket is listed.
     code: Option<String>,
+    /// Its seller has not sent it, and their account is closed.
+    is_stranded: bool,
+}
+
+async fn is_stranded(visit: &Visit, ticket: &Held) -> bool {
+    if !ticket.seat.is_sent_by_seller() {
+        return false;
+    }
+    let order = visit.api.get(format!("/api/orders/{}", ticket.order_id)).uncounted().json::<Order>().await;
+    order.is_ok_and(|order| order.tickets.iter().any(|line| line.id == ticket.ticket_id && line.seller_gone))
 }
 
 #[derive(Template)]
@@ -105,7 +115,7 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize) -> Resu
     let mut passes = Vec::new();
     for (ticket, number) in tickets.iter().zip(1..).skip(skipped).take(PAGE_TICKETS_MAX) {
         let code = ticket.qr_code(&visit.pages.app.shop().public_url)?.map(|code| code.svg());
-        passes.push(Pass { number, ticket: (*ticket).clone(), code });
+        passes.push(Pass { number, ticket: (*ticket).clone(), code, is_stranded: is_stranded(visit, ticket).await });
     }
     let show = match &first.seat.show_id {
         Some(show) if tickets.iter().all(|it| it.key() == show.0) => {

@@ -113,6 +113,8 @@ async fn the_buyer_and_the_operator_learn_that_a_banned_seller_sends_nothing() {
 
     operator.submit(&account, &format!("{account}/ban"), &[]).await.is(303);
     buyer.get(&page).await.has("do not count on this ticket").has_not("The seller sends it").has_not("is yours");
+    let wallet = format!("/my/tickets/{}", ticket["showId"].as_str().unwrap());
+    buyer.get(&wallet).await.is(200).has("do not count on this ticket").has_not("The seller sends you");
     operator.get("/operator").await.has("/operator/payouts#stranded");
     operator.get("/operator/payouts").await.has("id=\"stranded\"").has(&order).has_not(&other);
 
