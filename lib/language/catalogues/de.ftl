@@ -1047,6 +1047,7 @@ transfer-count-tickets-for-you =
         [one] Ein Ticket für Sie
        *[other] { $count } Tickets für Sie
     }
+transfer-counted-for-you = { $counted } für Sie
 transfer-costs-nothing-get-code = Das kostet nichts. Sie erhalten einen eigenen Code, und der des Absenders gilt nicht mehr. Nehmen Sie bis { $time } an.
 transfer-you-accept-as-email = Sie nehmen als { $email } an.
 your-email = Ihre E-Mail-Adresse
@@ -1056,6 +1057,7 @@ transfer-accept-the-count-tickets =
         [one] Ticket annehmen
        *[other] { $count } Tickets annehmen
     }
+transfer-accept-counted = { $counted } annehmen
 transfer-account-sign-in-first = Sie haben ein Konto? <link>Melden Sie sich zuerst an</link>.
 transfer-link-been-used = Dieser Link wurde schon verwendet
 transfer-somebody-already-accepted-tickets =

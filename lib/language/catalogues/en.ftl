@@ -1040,6 +1040,7 @@ transfer-count-tickets-for-you =
         [one] A ticket for you
        *[other] { $count } tickets for you
     }
+transfer-counted-for-you = { $counted } for you
 transfer-costs-nothing-get-code = It costs nothing. You get a code of your own, and the sender’s stops working. Accept by { $time }.
 transfer-you-accept-as-email = You accept as { $email }.
 your-email = Your email
@@ -1049,6 +1050,7 @@ transfer-accept-the-count-tickets =
         [one] Accept the ticket
        *[other] Accept the { $count } tickets
     }
+transfer-accept-counted = Accept { $counted }
 transfer-account-sign-in-first = Have an account? <link>Sign in first</link>.
 transfer-link-been-used = This link has been used
 transfer-somebody-already-accepted-tickets =

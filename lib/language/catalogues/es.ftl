@@ -1051,6 +1051,7 @@ transfer-count-tickets-for-you =
         [one] Una entrada para ti
        *[other] { $count } entradas para ti
     }
+transfer-counted-for-you = { $counted } para ti
 transfer-costs-nothing-get-code = Es gratis. Recibes tu propio código y el del remitente deja de funcionar. Acepta antes del { $time }.
 transfer-you-accept-as-email = Aceptas como { $email }.
 your-email = Tu correo
@@ -1060,6 +1061,7 @@ transfer-accept-the-count-tickets =
         [one] Aceptar la entrada
        *[other] Aceptar las { $count } entradas
     }
+transfer-accept-counted = Aceptar { $counted }
 transfer-account-sign-in-first = ¿Tienes una cuenta? <link>Inicia sesión primero</link>.
 transfer-link-been-used = Este enlace ya se ha usado
 transfer-somebody-already-accepted-tickets =

@@ -15,7 +15,7 @@ use crate::client::error::PageError;
 use crate::shop::guest;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::views::SeatExt;
+use crate::ui::views::{Counted, SeatExt};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]
@@ -29,6 +29,10 @@ struct AcceptPage {
 }
 
 impl AcceptPage {
+    fn counted(&self) -> Counted {
+        Counted::of(self.transfer.iter().flat_map(|transfer| &transfer.tickets).map(|ticket| &ticket.seat))
+    }
+
     /// Returns the address that the tickets go to, unless the visitor gives one.
     fn email(&self) -> Option<&str> {
         self.chrome
