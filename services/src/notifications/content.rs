@@ -10,7 +10,6 @@ use holdfast_intake::display::ShowNotes;
 use holdfast_language::Locale;
 use holdfast_language::t;
 use holdfast_ledger::id::{Id, OrderId, ShowId, TicketId, UserId};
-use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 
 use super::format::{Day, Details, days_label};
 use super::origin::Origin;
@@ -197,8 +196,9 @@ impl Opens {
         Opens::Only(vec![order.0])
     }
 
+    /// Takes the tickets of one order, transfer or notice. The ledger bounds each by what the API accepts in `about`.
     pub(super) fn tickets(tickets: &[TicketId]) -> Opens {
-        Opens::Only(tickets.iter().take(ORDER_TICKETS_MAX).map(|ticket| ticket.0).collect())
+        Opens::Only(tickets.iter().map(|ticket| ticket.0).collect())
     }
 }
 
