@@ -1,10 +1,8 @@
 //! The tickets and the amount that a form has shown, which its action names to the API as `expected`.
-//!
-//! The form has them in one hidden field: a currency, and then an amount or each ticket with its own, in minor units.
-//! Examples are `EUR 3250` and `EUR TICKET:3250 TICKET:1000`.
 
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::form::Form;
@@ -17,36 +15,35 @@ const FIELD: &str = "shown";
 pub const CHANGED: &str = "not_as_expected";
 pub const NOTHING_DONE: &str = "Nothing was done, because this has changed since you opened the page.";
 
+/// The hidden field of a form, in JSON. Amounts are in minor units.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Shown {
+    Amount(Currency, u64),
+    Tickets(Currency, Vec<(TicketId, u64)>),
+}
+
 /// Returns the field's value for an action on money alone.
-pub fn amount(minor: impl std::borrow::Borrow<u64>, currency: impl std::fmt::Display) -> String {
-    format!("{currency} {}", minor.borrow())
+pub fn amount(minor: u64, currency: Currency) -> String {
+    json!(Shown::Amount(currency, minor)).to_string()
 }
 
 /// Returns the field's value for an action on tickets, each with what is left of its price.
-pub fn tickets(lines: impl IntoIterator<Item = (TicketId, u64)>, currency: impl std::fmt::Display) -> String {
-    lines.into_iter().fold(currency.to_string(), |field, (ticket, minor)| format!("{field} {ticket}:{minor}"))
+pub fn tickets(lines: impl IntoIterator<Item = (TicketId, u64)>, currency: Currency) -> String {
+    json!(Shown::Tickets(currency, lines.into_iter().collect())).to_string()
 }
 
 /// Returns what a field's value expects of the `chosen` tickets, or of all. `None` if it is malformed.
 fn expected(field: &str, chosen: Option<&Vec<Value>>) -> Option<Value> {
-    let mut parts = field.split(' ');
-    let currency: Currency = parts.next()?.parse().ok()?;
-    let (mut tickets, mut sum_minor) = (Some(Vec::new()), 0_u64);
-    for part in parts {
-        let minor = match (part.split_once(':'), &mut tickets) {
-            (Some((ticket, _)), _) if chosen.is_some_and(|chosen| chosen.iter().all(|it| it != ticket)) => continue,
-            (Some((ticket, minor)), Some(tickets)) => {
-                tickets.push(ticket);
-                minor
-            }
-            (_, tickets) => {
-                *tickets = None;
-                part
-            }
-        };
-        sum_minor = sum_minor.checked_add(minor.parse().ok()?)?;
-    }
-    Some(json!({ "amount": money::digits(sum_minor, currency.code()), "ticketIds": tickets }))
+    let (currency, minor, ids) = match serde_json::from_str(field).ok()? {
+        Shown::Amount(currency, minor) => (currency, minor, None),
+        Shown::Tickets(currency, mut lines) => {
+            lines.retain(|(id, _)| chosen.is_none_or(|chosen| chosen.contains(&json!(id))));
+            let sum = lines.iter().try_fold(0_u64, |sum, (_, minor)| sum.checked_add(*minor))?;
+            (currency, sum, Some(Vec::from_iter(lines.into_iter().map(|(id, _)| id))))
+        }
+    };
+    Some(json!({ "amount": money::digits(minor, currency.code()), "ticketIds": ids }))
 }
 
 /// Adds what a form has shown to the body of its action. If the body has `ticketIds`, only those count.
@@ -93,17 +90,17 @@ pub fn difference(error: &PageError) -> String {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_ledger::id::Id;
+
     use super::*;
 
     #[test]
     fn a_field_expects_the_chosen_tickets_and_their_sum() {
-        let read = |field, chosen: Option<Value>| expected(field, chosen.as_ref().and_then(Value::as_array));
-        assert_eq!(read("EUR 3250", None), Some(json!({ "amount": "32.50", "ticketIds": null })));
-        assert_eq!(read("EUR a:3250 b:1000", None), Some(json!({ "amount": "42.50", "ticketIds": ["a", "b"] })));
-        assert_eq!(
-            read("EUR a:3250 b:1025", Some(json!(["b"]))),
-            Some(json!({ "amount": "10.25", "ticketIds": ["b"] }))
-        );
-        assert_eq!((read("", None), read("EUR ten", None)), (None, None));
+        let [a, b] = [1, 2].map(|index| TicketId(Id::mint(0, index, 0)));
+        let both = tickets([(a, 3250), (b, 1025)], Currency::USD);
+        assert_eq!(expected(&amount(3250, Currency::USD), None), Some(json!({ "amount": "32.50", "ticketIds": null })));
+        assert_eq!(expected(&both, None), Some(json!({ "amount": "42.75", "ticketIds": [a, b] })));
+        assert_eq!(expected(&both, Some(&vec![json!(b)])), Some(json!({ "amount": "10.25", "ticketIds": [b] })));
+        assert_eq!(expected("", None), None);
     }
 }

@@ -19,7 +19,8 @@ async fn paid_sale(seller: &mut Client, operator: &Browser) -> (Browser, String)
     let order = client.order(&ticket).await;
     client.pay(&order, "tok_visa").await.is(201);
     tokio::time::sleep(Duration::from_secs(5)).await;
-    let mut payout = vec![("do", "record"), ("price", "90"), ("text", "Bank 17"), ("shown", "USD 100")];
+    let shown = json!({"amount": ["USD", 100]}).to_string();
+    let mut payout = vec![("do", "record"), ("price", "90"), ("text", "Bank 17"), ("shown", shown.as_str())];
     let outdated = operator.submit(PAGE, "/operator/payouts/pay", &payout).await.is(409);
     outdated.has("now concerns $90.00").has("value=\"Bank 17\"");
     payout.pop();
