@@ -14,7 +14,8 @@ use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::order::{Ids, path, settled};
+use super::order::settled;
+use super::order_path::{Ids, path};
 use super::shows::read_show;
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;

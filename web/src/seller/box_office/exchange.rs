@@ -8,7 +8,7 @@ use http::Uri;
 use serde_json::json;
 
 use super::choice::chosen_seats;
-use super::order::{Ids, path};
+use super::order_path::{Ids, path};
 use super::shows::read_show;
 use crate::client::error::PageError;
 use crate::seller::selling::all_dates::coming_dates;

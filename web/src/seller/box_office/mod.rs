@@ -11,6 +11,9 @@ mod operator_forms;
 mod order;
 mod order_forms;
 mod order_notice;
+mod order_path;
+mod order_reading;
+mod order_stakes;
 mod orders;
 mod proposal;
 mod shows;
@@ -32,8 +35,8 @@ pub fn routes() -> PageRoutes {
         .page("/sell/shows/{id}/import", Load::Exempt, import::ask)
         .form("/sell/shows/{id}/import", "", Load::Exempt, import::send)
         .page("/sell/shows/{id}/orders", Load::Exempt, orders::show)
-        .page(order::FOR_STAFF, Load::Exempt, order::show)
-        .page(order::FOR_OPERATORS, Load::Exempt, order::show)
+        .page(order_path::FOR_STAFF, Load::Exempt, order::show)
+        .page(order_path::FOR_OPERATORS, Load::Exempt, order::show)
         .page("/sell/shows/{id}/orders/{order}/tickets.pdf", Load::Exempt, order::pdf)
         .page("/sell/shows/{id}/orders/{order}/exchange", Load::Exempt, exchange::show)
         .form("/sell/shows/{id}/orders/{order}/exchange", "", Load::Exempt, exchange::save)

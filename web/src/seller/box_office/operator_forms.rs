@@ -5,8 +5,9 @@ use axum::extract::Path;
 use axum::response::Response;
 use serde_json::json;
 
-use super::order::{FOR_OPERATORS, OrderPath, Stake};
 use super::order_forms::{check_warned, read, send, send_as_shown};
+use super::order_path::{FOR_OPERATORS, OrderPath};
+use super::order_stakes::Stake;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::form::Form;

@@ -1,5 +1,5 @@
-//! The page of an order, for its show's staff and for operators. It has two addresses, because an order may have no
-//! show, or several. At both, the visitor's roles decide what it shows and offers.
+//! The page of an order, for its show's staff and for operators. At both of its addresses, the visitor's roles
+//! decide what it shows and offers.
 
 use askama::Template;
 use axum::extract::Path;
@@ -9,13 +9,14 @@ use holdfast_api::model::refunds::RefundView;
 use holdfast_events::wire::refunds::{RefundChannel, RefundHold};
 use holdfast_language::Locale;
 use http::Uri;
-use serde::Deserialize;
 
 use super::operator_details::OperatorDetails;
 use super::order_notice::notice;
-use super::shows::read_show;
-use crate::client::api::encoded;
+use super::order_path::{Ids, OrderPath, path};
+use super::order_reading::VisibleOrder;
+use super::order_stakes::Stakes;
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
@@ -26,28 +27,7 @@ use crate::ui::views::{
 };
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
-use crate::ui::{back_office, shown};
 use crate::wallet::my_tickets::pdf_of;
-
-pub const FOR_STAFF: &str = "/sell/shows/{id}/orders/{order}";
-pub const FOR_OPERATORS: &str = "/operator/orders/{order}";
-
-/// The ids of the show and the order.
-pub type Ids = (String, String);
-
-/// Returns the path of an order, below `/api` and `/sell`.
-pub fn path((show, order): &Ids) -> String {
-    format!("/shows/{}/orders/{}", encoded(show), encoded(order))
-}
-
-/// The tickets or the money that a form acts on.
-pub(super) enum Stake<'a> {
-    Left,
-    Request,
-    Whole,
-    Due,
-    Refund(&'a str),
-}
 
 /// Returns the saved value of the form that corrects the `name` or the `email`.
 pub(super) fn saved(order: &Order, field: &str) -> FormState {
@@ -55,43 +35,7 @@ pub(super) fn saved(order: &Order, field: &str) -> FormState {
     FormState::of(&[(field, value.unwrap_or_default())])
 }
 
-/// The parameters of either address. A form that is sent to one acts in its role.
-#[derive(Deserialize)]
-pub struct OrderPath {
-    /// `None` at the operators' address.
-    #[serde(rename = "id")]
-    pub show: Option<String>,
-    pub order: String,
-}
-
 impl OrderPath {
-    fn below(&self, staff_prefix: &str, operators_prefix: &str) -> String {
-        match &self.show {
-            Some(show) => format!("{staff_prefix}{}", path(&(show.clone(), self.order.clone()))),
-            None => format!("{operators_prefix}/operator/orders/{}", encoded(&self.order)),
-        }
-    }
-
-    pub fn api(&self) -> String {
-        self.below("/api", "/api")
-    }
-
-    /// Returns the field `shown` that a form of the page would have now.
-    pub(super) async fn stake(&self, visit: &Visit, stake: Stake<'_>) -> Result<String, PageError> {
-        let page = OrderPage::read(visit, self).await?;
-        Ok(match stake {
-            Stake::Left => page.shown_left(),
-            Stake::Request if page.order.open_request().is_none() => String::new(),
-            Stake::Request => page.shown_request(),
-            Stake::Whole => page.shown_whole(),
-            Stake::Due => page.shown_due(),
-            Stake::Refund(id) => {
-                let refund = page.order.refunds.iter().find(|refund| refund.id.to_string() == id);
-                refund.map(|refund| page.shown_refund(refund)).unwrap_or_default()
-            }
-        })
-    }
-
     /// Leads to the order's page, which reports what was `done`, or shows it with the reason why it was not.
     pub async fn respond(
         &self,
@@ -100,7 +44,7 @@ impl OrderPath {
         done: Result<&str, PageError>,
     ) -> Result<Response, PageError> {
         match done {
-            Ok(done) => Ok(go(&format!("{}?done={done}", self.below("/sell", "")))),
+            Ok(done) => Ok(go(&format!("{}?done={done}", self.page()))),
             Err(error) if error.is_correctable() => {
                 let (form_state, alert) = (form.refused(&error), refusal_message(&error));
                 page(error.status, &OrderPage { form_state, alert, ..OrderPage::read(visit, self).await? })
@@ -136,11 +80,9 @@ pub fn warning(line: &Line) -> Option<&'static str> {
 struct OrderPage {
     chrome: Chrome,
     order: Order,
-    /// The issued order with all its dates, if it has others.
+    /// These three are those of [`VisibleOrder`].
     all_dates: Option<Order>,
-    /// `None` unless the visitor is on the staff of this show, and the page has only its tickets.
     show: Option<Show>,
-    /// `None` unless the visitor is an operator, and the page has all tickets of the order.
     operator: Option<OperatorDetails>,
     /// The visitor has come as an operator, or is nothing else here.
     as_operator: bool,
@@ -152,37 +94,9 @@ struct OrderPage {
     alert: String,
 }
 
-async fn read_for_staff(visit: &Visit, ids: &Ids) -> Result<(Show, Order), PageError> {
-    let show = read_show(visit, &ids.0).await?;
-    Ok((show, visit.api.get(format!("/api{}", path(ids))).json().await?))
-}
-
-/// Reads all dates of an issued order that an exchange may have spread over several. A repayment settles whole refunds,
-/// so those that `part` is owed get their whole amounts.
-async fn read_all_dates(visit: &Visit, part: &mut Order) -> Result<Option<Order>, PageError> {
-    if part.method.is_none() || part.exchanged.is_empty() || !part.may_refund {
-        return Ok(None);
-    }
-    let whole: Order = visit.api.get(format!("/api/orders/{}", part.id)).uncounted().json().await?;
-    for refund in part.refunds.iter_mut().filter(|refund| refund.can_be_withdrawn()) {
-        if let Some(all) = whole.refunds.iter().find(|all| all.id == refund.id) {
-            refund.amount_minor = all.amount_minor;
-        }
-    }
-    Ok(Some(whole).filter(|whole| whole.tickets.len() > part.tickets.len()))
-}
-
 impl OrderPage {
     async fn read(visit: &Visit, at: &OrderPath) -> Result<OrderPage, PageError> {
-        let (show, mut order, operator) = match (&at.show, visit.signed_in()?.is_operator()) {
-            (_, true) => OrderPage::read_for_operator(visit, at).await?,
-            (Some(show), false) => {
-                let (show, order) = read_for_staff(visit, &(show.clone(), at.order.clone())).await?;
-                (Some(show), order, None)
-            }
-            (None, false) => return Err(PageError::forbidden()),
-        };
-        let all_dates = read_all_dates(visit, &mut order).await?;
+        let VisibleOrder { order, all_dates, show, operator } = VisibleOrder::read(visit, at).await?;
         let as_operator = at.show.is_none() || show.is_none();
         let chrome = Chrome::new(visit, if as_operator { "operator" } else { back_office::ORDERS });
         let (opens_refund, form_state, notice, alert) = Default::default();
@@ -200,29 +114,6 @@ impl OrderPage {
             notice,
             alert,
         })
-    }
-
-    /// Reads the order for an operator, who may be on the staff of its show too.
-    async fn read_for_operator(
-        visit: &Visit,
-        at: &OrderPath,
-    ) -> Result<(Option<Show>, Order, Option<OperatorDetails>), PageError> {
-        let whole: Order = visit.api.get(format!("/api/operator/orders/{}", encoded(&at.order))).json().await?;
-        let show = at.show.clone().or_else(|| Some(whole.tickets.first()?.seat.show_id?.to_string()));
-        let of_staff = match show {
-            Some(show) => match read_for_staff(visit, &(show, at.order.clone())).await {
-                Err(error) if error.status.is_client_error() && !error.is_transient() => None,
-                read => Some(read?),
-            },
-            None => None,
-        };
-        let (show, order) = match of_staff {
-            Some((show, part)) if part.tickets.len() == whole.tickets.len() => (Some(show), part),
-            Some((show, part)) if at.show.is_some() => return Ok((Some(show), part, None)),
-            _ => (None, whole),
-        };
-        let details = OperatorDetails::read(visit, &order).await?;
-        Ok((show, order, Some(details)))
     }
 
     fn is_admin(&self) -> bool {
@@ -284,47 +175,12 @@ impl OrderPage {
         if self.form_state.is("part", part) { self.form_state.value("reason") } else { "" }
     }
 
-    fn refundable_minor(&self, line: &Line) -> u64 {
-        line.refundable.unwrap_or(line.price).minor(self.order.currency).unwrap_or_default()
-    }
-
-    /// Returns the tickets of the undecided refund request. An old request names none, and is for all.
-    fn requested(&self) -> Vec<&Line> {
-        let ids = self.order.open_request().map(|request| request.open_ticket_ids.as_slice()).unwrap_or_default();
-        self.order.tickets.iter().filter(|line| ids.is_empty() || ids.contains(&line.id)).collect()
+    fn stakes(&self) -> Stakes<'_> {
+        Stakes { order: &self.order, all_dates: self.all_dates.as_ref() }
     }
 
     fn requested_amount(&self) -> String {
-        self.order.refundable(&self.requested())
-    }
-
-    fn shown_tickets(&self, lines: &[&Line]) -> String {
-        shown::tickets(lines.iter().map(|line| (line.id, self.refundable_minor(line))), self.order.currency)
-    }
-
-    fn shown_request(&self) -> String {
-        self.shown_tickets(&self.requested())
-    }
-
-    fn shown_left(&self) -> String {
-        self.shown_tickets(&self.order.unrefunded_tickets())
-    }
-
-    /// Returns the order as `/unpaid` ends it: on all its dates.
-    fn whole(&self) -> &Order {
-        self.all_dates.as_ref().unwrap_or(&self.order)
-    }
-
-    fn shown_whole(&self) -> String {
-        self.shown_tickets(&self.whole().unrefunded_tickets())
-    }
-
-    fn shown_due(&self) -> String {
-        shown::amount(self.order.due_minor(), self.order.currency)
-    }
-
-    fn shown_refund(&self, refund: &RefundView) -> String {
-        shown::amount(refund.amount_minor, self.order.currency)
+        self.order.refundable(&self.stakes().requested())
     }
 
     /// Returns the valid tickets that have a warning.

@@ -5,7 +5,9 @@ use axum::response::Response;
 use holdfast_ledger::id::TicketId;
 use serde_json::{Value, json};
 
-use super::order::{FOR_OPERATORS, FOR_STAFF, OrderPath, Stake, saved, warning};
+use super::order::{saved, warning};
+use super::order_path::{FOR_OPERATORS, FOR_STAFF, OrderPath};
+use super::order_stakes::Stake;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::refund_form::ticked;
@@ -56,7 +58,7 @@ pub(super) async fn send_as_shown(
     form: &Form,
     body: Value,
 ) -> Result<(), PageError> {
-    shown::check_until_raised(visit, form, &body, Box::pin(at.stake(visit, stake))).await?;
+    shown::check_until_raised(visit, form, &body, Box::pin(stake.read(visit, at))).await?;
     send(visit, path, form, shown::expecting(visit, form, body)).await
 }
 
