@@ -8,7 +8,7 @@ use holdfast_ledger::id::{OrderId, ShowId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-pub use crate::wire::import_proof::{ImportProof, ImportProposal};
+pub use crate::wire::import_proof::{ImportDoubt, ImportProof, ImportProposal};
 use crate::wire::shapes::{Amount, EntityId, Time};
 
 /// The progress of the import of a list of sales.
@@ -21,7 +21,7 @@ pub struct ImportProgress {
     pub added: usize,
     /// Imported tickets that this request has voided, because the file has cancelled them or is undone.
     pub voided: usize,
-    /// Tickets that are still to be issued, voided or given their barcode. Repeat the request until this is 0.
+    /// Tickets that are still to be issued, voided or given their barcode or price. Repeat the request until this is 0.
     pub left: usize,
     /// What the file had for each of its dates before this request.
     pub dates: Vec<ImportedDate>,
@@ -32,12 +32,18 @@ pub struct ImportProgress {
     /// Those of the notes that suggest that the file is misread, or is not the one that was meant.
     #[serde(default)]
     pub warnings: Vec<String>,
+    /// With `check`: those of the warnings that stop the import until the request answers them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub doubts: Vec<ImportDoubt>,
     /// With `undo`: the first 100 tickets that the file has created, and that stay as they are.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub kept: Vec<KeptTicket>,
     /// With `check`: the first new tickets, as they were read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sample: Vec<ImportedLine>,
+    /// With `check`: the ticket with `sampleBarcode` as it would be stored, if it is new. Compare it with the real one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scanned: Option<ImportedLine>,
     /// With `expectedTickets` or `sampleBarcode`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<ImportProof>,
@@ -77,6 +83,9 @@ pub struct ImportedDate {
     /// Known tickets that get their barcode.
     #[serde(default)]
     pub barcodes: usize,
+    /// Known tickets that get their missing price.
+    #[serde(default)]
+    pub prices: usize,
     /// Sums to compare with the other system. Nodes of 0.5.0 leave them out.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sums: Option<ImportSums>,
@@ -87,7 +96,10 @@ pub struct ImportedDate {
 #[schema(as = SalesImportSums)]
 #[serde(rename_all = "camelCase")]
 pub struct ImportSums {
+    /// Without add-ons, unless the file is undone.
     pub tickets: usize,
+    #[serde(default)]
+    pub add_ons: usize,
     /// Lines without an order's number count by their buyer.
     pub orders: usize,
     #[schema(value_type = Amount)]
@@ -156,6 +168,9 @@ pub struct ImportedLine {
     pub order: String,
     pub barcode: String,
     pub name: String,
+    /// The start of its date at the venue, in English.
+    #[serde(default)]
+    pub starts: String,
     /// Its seat, or its category.
     pub place: String,
     #[schema(value_type = Amount)]

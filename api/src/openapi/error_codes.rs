@@ -134,6 +134,7 @@ const API_CODES: &[(&str, &str)] = &[
     ("too_many_jobs", "The account or the address has `max` files or passwords in processing"),
     ("too_many_locks_from_address", "This address holds or waits for `max` unpaid tickets, in all or of this show"),
     ("too_many_streams", "The node has reached its limit of streams"),
+    ("unanswered_doubt", "The list of sales may be misread. `field` settles that, and `doubts` has the answers"),
     ("unknown_category", "The plan or the list of sales names a category that the show lacks"),
     ("unknown_field", "The body has a member that the operation does not accept"),
     ("unsupported_media_type", "The body is not sent as `application/json`"),

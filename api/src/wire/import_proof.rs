@@ -10,9 +10,12 @@ use utoipa::ToSchema;
 #[schema(as = SalesImportProof)]
 #[serde(rename_all = "camelCase")]
 pub struct ImportProof {
-    /// The valid tickets of the file, whether they are new or known. Absent if it has errors.
+    /// The valid tickets of the file, whether they are new or known, without add-ons. Absent if it has errors.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tickets: Option<usize>,
+    /// Its valid add-ons. `expectedTickets` may include them.
+    #[serde(default)]
+    pub add_ons: usize,
     /// Present if that is not the expected number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count_error: Option<String>,
@@ -44,4 +47,22 @@ pub struct ImportProposal {
     pub states: BTreeMap<String, String>,
     pub leave_out: BTreeMap<String, Vec<String>>,
     pub leave_out_lines: Vec<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cents: Option<bool>,
+    #[serde(default)]
+    pub confirm: Vec<String>,
+}
+
+/// A sign that a list of sales is misread. Nothing is imported until the request answers it.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = SalesImportDoubt)]
+pub struct ImportDoubt {
+    /// `count`, or its name in `confirm`.
+    pub topic: String,
+    /// The field of the request that settles it, such as `columns.price`.
+    pub field: String,
+    /// In English.
+    pub text: String,
+    /// Each settles it, and a person chooses. The last says that the list is read correctly. `count` has none.
+    pub answers: Vec<ImportProposal>,
 }

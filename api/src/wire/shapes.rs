@@ -7,7 +7,7 @@ use utoipa::openapi::{KnownFormat, RefOr, Schema};
 use utoipa::{IntoParams, PartialSchema, ToSchema};
 
 use crate::wire::error::FieldError;
-use crate::wire::import_proof::ImportProof;
+use crate::wire::import_proof::{ImportDoubt, ImportProof};
 
 /// The bytes of a file.
 pub struct File;
@@ -90,6 +90,8 @@ pub struct Problem {
     accounts_created_before: Option<Time>,
     /// How a list of sales compares with what its request expects.
     proof: Option<ImportProof>,
+    /// The unanswered doubts about a list of sales.
+    doubts: Option<Vec<ImportDoubt>>,
     /// The gate that has admitted the holder.
     gate: Option<String>,
     /// The path of the ticket's line.

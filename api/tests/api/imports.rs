@@ -18,15 +18,15 @@ async fn stocked(mut show: Show) -> Show {
     show
 }
 
-async fn draft() -> Show {
+pub async fn draft() -> Show {
     stocked(Show::draft(&Client::new().await, json!({"startsAt": tonight()})).await).await
 }
 
-async fn import(show: &mut Show, text: &str) -> TestResponse {
+pub async fn import(show: &mut Show, text: &str) -> TestResponse {
     show.send("POST", "/issue/file", json!({"text": text})).await
 }
 
-fn counts(response: TestResponse) -> [u64; 4] {
+pub fn counts(response: TestResponse) -> [u64; 4] {
     let body = response.is(200).body;
     ["known", "added", "voided", "left"].map(|count| body[count].as_u64().unwrap())
 }
@@ -111,17 +111,17 @@ async fn a_ticket_without_a_seat_gets_one_only_on_request() {
 }
 
 /// Returns a draft with standing tickets alone.
-async fn room(capacity: u32) -> Show {
+pub async fn room(capacity: u32) -> Show {
     let mut show = Show::draft(&Client::new().await, json!({"startsAt": tonight()})).await;
     show.category(json!({"name": "Floor", "price": 15, "capacity": capacity})).await;
     show
 }
 
-async fn send(show: &mut Show, body: Value) -> TestResponse {
+pub async fn send(show: &mut Show, body: Value) -> TestResponse {
     show.send("POST", "/issue/file", body).await
 }
 
-async fn preview(show: &mut Show, body: Value) -> Value {
+pub async fn preview(show: &mut Show, body: Value) -> Value {
     show.send("POST", "/issue/file?check=true", body).await.is(200).body
 }
 
@@ -132,7 +132,7 @@ async fn a_preview_has_the_sums_of_the_whole_file_and_leaves_add_ons_out() {
         "Order code,Product,Price,Ticket secret,Add-on to position ID\nQX,Floor,20,k3vq1,\nQX,T-shirt,15,k3vq2,1\n";
     assert_eq!(counts(import(&mut show, monday).await), [0, 1, 0, 0]);
     let seen = preview(&mut show, json!({"text": format!("{monday}M3,Floor,20,k3vq3,\nM3,Mug,5,k3vq4,\n")})).await;
-    assert_eq!(seen["dates"][0]["sums"], json!({"tickets": 3, "orders": 2, "paid": 45, "freeAfter": 6}));
+    assert_eq!(seen["dates"][0]["sums"], json!({"tickets": 3, "addOns": 0, "orders": 2, "paid": 45, "freeAfter": 6}));
     assert!(seen["notes"].to_string().contains("Add-ons are left out"), "{seen}");
     assert!(seen["warnings"].to_string().contains("“Floor”, “Mug” all count as tickets"), "{seen}");
 }
@@ -153,7 +153,7 @@ async fn lists_with_the_same_order_numbers_differ_by_their_source() {
 async fn a_ticket_gets_its_barcode_later_if_its_buyer_is_the_same() {
     let mut show = draft().await;
     let sales = "order,name,category,row,seat,Scan\n7,Ada King,Floor,,,AB1001\n8,Bo Lee,,A,1,AB1002\n";
-    counts(import(&mut show, sales).await);
+    counts(send(&mut show, json!({"text": sales, "confirm": ["barcode"]})).await);
     let named = |text: &str| json!({"text": text, "columns": {"barcode": "Scan"}});
     let other = preview(&mut show, named("order,name,category,Scan\n7,Cy Third,Floor,AB1003\n")).await;
     assert_eq!((&other["dates"][0]["new"], &other["dates"][0]["barcodes"]), (&json!(1), &json!(0)));
@@ -174,7 +174,10 @@ async fn a_file_that_was_read_with_fewer_columns_doubles_no_ticket() {
     assert_eq!(counts(import(&mut show, guests).await), [1, 0, 0, 0]);
 
     let seats = "Barcode,Category,Seating location 2,Seating location 3\n1001,Stalls,A,4\n1002,Stalls,A,1\n";
-    counts(send(&mut show, json!({"text": seats, "columns": {"seat": ""}, "assignSeats": true})).await);
+    counts(
+        send(&mut show, json!({"text": seats, "columns": {"seat": ""}, "assignSeats": true, "expectedTickets": 2}))
+            .await,
+    );
     let again = import(&mut show, seats).await;
     assert!(again.text.contains("was imported for another place, and keeps that"), "{again:?}");
     assert_eq!(counts(again), [2, 0, 0, 0]);
@@ -195,7 +198,7 @@ async fn an_undo_takes_back_only_the_unused_tickets_that_its_file_has_created() 
 
     let undo = json!({"text": tuesday.replace('\n', "\r\n"), "undo": true});
     let seen = preview(&mut show, undo.clone()).await;
-    assert_eq!(seen["dates"][0]["sums"], json!({"tickets": 1, "orders": 1, "paid": 10, "freeAfter": 7}));
+    assert_eq!(seen["dates"][0]["sums"], json!({"tickets": 1, "addOns": 0, "orders": 1, "paid": 10, "freeAfter": 7}));
     assert_eq!((each(&seen["kept"], "name"), &seen["kept"][0]["reason"]), (vec![&json!("Bo Lee")], &json!("admitted")));
     assert_eq!(counts(send(&mut show, undo).await), [1, 0, 1, 0]);
     assert_eq!(show.stock().await, [7, 0, 2]);
@@ -240,15 +243,15 @@ async fn nothing_is_imported_unless_the_number_and_the_barcode_fit() {
 #[tokio::test(start_paused = true)]
 async fn answers_that_change_the_columns_double_no_ticket() {
     let mut show = room(9).await;
-    let text = "Tilaus,name,Ticket ID,Koodi\n1,Ada,7001,K1001\n2,Bo,7002,K1002\n";
+    let text = "Tilaus,name,Ticket ID,Koodi\nT1,Ada,7001,K1001\nT2,Bo,7002,K1002\n";
     counts(import(&mut show, text).await);
     send(&mut show, json!({"text": text, "sampleBarcode": "K1001"})).await.is(400);
-    let later = json!({"text": format!("{text}3,Cy,7003,K1003\n"), "sampleBarcode": "K1003"});
+    let later = json!({"text": format!("{text}T3,Cy,7003,K1003\n"), "sampleBarcode": "K1003"});
     assert_eq!(counts(send(&mut show, later).await), [2, 1, 0, 0]);
 
-    let text = "Tilaus,Nimi\n8,Di\n";
+    let text = "Tilaus,Nimi\nT8,Di\n";
     counts(send(&mut show, json!({"text": text, "columns": {"name": "Nimi"}})).await);
-    let other = send(&mut show, json!({"text": text, "columns": {"order": "Tilaus"}, "expectedTickets": 1})).await;
+    let other = send(&mut show, json!({"text": text, "columns": {"order": "Tilaus"}})).await;
     assert_eq!(other.is(409).body["errors"][0]["code"], "imported_differently");
 }
 
@@ -258,9 +261,14 @@ async fn a_later_list_that_is_read_without_its_barcodes_doubles_no_ticket() {
     let text = "name,Koodi\nAda,K1001\nBo,K1002\n";
     counts(send(&mut show, json!({"text": text, "columns": {"barcode": "Koodi"}})).await);
     let later = format!("{text}Cy,K1003\n");
-    assert_eq!(counts(send(&mut show, json!({"text": later, "expectedTickets": 3})).await), [2, 1, 0, 0]);
+    let unscanned = |text: &str| json!({"text": text, "confirm": ["barcode"]});
+    assert_eq!(counts(send(&mut show, unscanned(&later)).await), [2, 1, 0, 0]);
     assert_eq!(counts(import(&mut show, &later).await), [3, 0, 0, 0]);
-    assert_eq!(counts(import(&mut show, "name,Koodi\nDi,K1001\n").await), [0, 1, 0, 0], "another buyer's number");
+    assert_eq!(
+        counts(send(&mut show, unscanned("name,Koodi\nDi,K1001\n")).await),
+        [0, 1, 0, 0],
+        "another buyer's number"
+    );
     let numbered = json!({"text": "order,name,Koodi\n7,Eve,K2001\n", "columns": {"barcode": "Koodi"}});
     counts(send(&mut show, numbered).await);
     assert_eq!(counts(import(&mut show, "order,name,Koodi\n7,Eva,K2001\n").await), [1, 0, 0, 0], "a corrected name");

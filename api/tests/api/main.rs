@@ -21,6 +21,7 @@ mod guides;
 mod holds;
 mod idempotency_hashes;
 mod ignored_fields;
+mod import_doubts;
 mod imports;
 mod issued_orders;
 mod limits;

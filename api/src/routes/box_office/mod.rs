@@ -52,7 +52,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["all_held barcode_twice category_full category_not_found outbox_full sale_suspended seat_taken"])
         .errors(&["seat_twice seller_banned seller_not_approved show_cancelled show_not_published shows_not_ready"])
         .errors(&["sold_out ticket_not_found ticket_reserved ticket_sold unknown_category"])
-        .errors(&["barcode_differs count_differs imported_differently"])
+        .errors(&["barcode_differs count_differs imported_differently unanswered_doubt"])
         .route(routes!(earlier::earlier_imports), Need::Sell, Load::Exempt)
         .route(routes!(group_seats::group_seats), Need::Sell, Load::Exempt)
         .errors(&["category_not_found no_adjacent_seats"])

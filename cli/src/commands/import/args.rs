@@ -7,7 +7,7 @@ use holdfast_intake::ParseError;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::plan::Front;
 use holdfast_intake::price::DecimalMark;
-use holdfast_intake::sales::{Field, Status};
+use holdfast_intake::sales::{Field, Status, Topic};
 use holdfast_intake::seats::Numbering;
 use holdfast_intake::text::printable;
 use holdfast_ledger::id::ShowId;
@@ -105,6 +105,15 @@ pub struct SalesArgs {
     /// Category that a word in the column of categories means
     #[arg(long, value_name = "WORD=NAME", value_parser = pair, requires = "sold")]
     pub map_category: Vec<(String, String)>,
+    /// Date that a word in the column of dates means: its start, or the id of its show
+    #[arg(long, value_name = "WORD=DATE", value_parser = pair, requires = "sold")]
+    pub map_date: Vec<(String, String)>,
+    /// The amounts are in cents
+    #[arg(long, requires = "sold")]
+    pub cents: bool,
+    /// Doubt that you have checked: barcode, name, date, seat, price, unit, columns or new
+    #[arg(long, value_name = "TOPIC", value_parser = topic, requires = "sold")]
+    pub confirm: Vec<Topic>,
     /// Leave out the lines that have a word in a column, such as Product=Parking
     #[arg(long, value_name = "COL=WORD", value_parser = pair, requires = "sold")]
     pub leave_out: Vec<(String, String)>,
@@ -117,6 +126,11 @@ pub struct SalesArgs {
     /// Line that names the columns, or 0 if none does; then #3 names the third column
     #[arg(long, value_name = "N", requires = "sold")]
     pub header_line: Option<u32>,
+}
+
+fn topic(typed: &str) -> Result<Topic, String> {
+    let names = || Topic::all().map(Topic::name).collect::<Vec<_>>().join(", ");
+    Topic::of_name(typed).ok_or_else(|| format!("expected one of {}", names()))
 }
 
 fn pair(typed: &str) -> Result<(String, String), &'static str> {

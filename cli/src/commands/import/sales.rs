@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use holdfast_api::model::imports::{ImportProgress, ImportProof, ImportSums};
+use holdfast_api::model::imports::{ImportDoubt, ImportProgress, ImportProof, ImportProposal, ImportSums};
 use holdfast_intake::file::Limits;
 use holdfast_intake::sales::Field;
 use holdfast_ledger::id::ShowId;
@@ -52,6 +52,9 @@ fn body(args: &ImportArgs, bytes: &[u8]) -> Result<Value, Failure> {
         ("sampleBarcode", json!(sales.sample_barcode)),
         ("states", sales.state.iter().map(|(word, status)| (word.as_str(), status.name())).collect()),
         ("categories", sales.map_category.iter().cloned().collect()),
+        ("dates", sales.map_date.iter().cloned().collect()),
+        ("cents", json!(sales.cents.then_some(true))),
+        ("confirm", sales.confirm.iter().map(|topic| topic.name()).collect()),
         ("leaveOut", json!(leave_out)),
         ("leaveOutLines", json!(sales.leave_out_line)),
         ("sheet", json!(sales.sheet)),
@@ -64,19 +67,36 @@ fn body(args: &ImportArgs, bytes: &[u8]) -> Result<Value, Failure> {
     Ok(body)
 }
 
+/// Returns the flags that choose a reading.
+fn flags(proposal: &ImportProposal) -> String {
+    let flag =
+        |name: &str, key: &str, value: &str| format!("--{name} '{}'", format!("{key}={value}").replace('\'', "'\\''"));
+    let columns = proposal.columns.iter().map(|(field, header)| flag("column", field, header));
+    let states = proposal.states.iter().map(|(word, state)| flag("state", word, state));
+    let words = proposal.leave_out.iter().flat_map(|(column, words)| words.iter().map(move |word| (column, word)));
+    let words = words.map(|(column, word)| flag("leave-out", column, word));
+    let lines = proposal.leave_out_lines.iter().map(|line| format!("--leave-out-line {line}"));
+    let cents = proposal.cents.map(|_| "--cents".to_string());
+    let confirmed = proposal.confirm.iter().map(|topic| format!("--confirm {topic}"));
+    columns.chain(states).chain(words).chain(lines).chain(cents).chain(confirmed).collect::<Vec<_>>().join(" ")
+}
+
 /// Prints the readings that give the expected number of tickets, each with its flags.
 fn print_proposals(proof: &ImportProof) {
     for proposal in &proof.proposals {
-        let flag = |name: &str, key: &str, value: &str| {
-            format!("--{name} '{}'", format!("{key}={value}").replace('\'', "'\\''"))
-        };
-        let columns = proposal.columns.iter().map(|(field, header)| flag("column", field, header));
-        let states = proposal.states.iter().map(|(word, state)| flag("state", word, state));
-        let words = proposal.leave_out.iter().flat_map(|(column, words)| words.iter().map(move |word| (column, word)));
-        let words = words.map(|(column, word)| flag("leave-out", column, word));
-        let lines = proposal.leave_out_lines.iter().map(|line| format!("--leave-out-line {line}"));
-        let flags: Vec<String> = columns.chain(states).chain(words).chain(lines).collect();
-        note(&format!("This would give your number: {} If that is true, add {}", proposal.text, flags.join(" ")));
+        note(&format!("This would give your number: {} If that is true, add {}", proposal.text, flags(proposal)));
+    }
+}
+
+fn print_doubts(doubts: &[ImportDoubt]) {
+    for doubt in doubts {
+        note(&format!("Unanswered: {}", doubt.text));
+        if doubt.answers.is_empty() {
+            note("  Add --expected-tickets with the number of valid tickets that your former system shows");
+        }
+        for answer in &doubt.answers {
+            note(&format!("  {} If that is true, add {}", answer.text, flags(answer)));
+        }
     }
 }
 
@@ -95,18 +115,28 @@ pub async fn import(
             let errors = reply.body["errors"].as_array().into_iter().flatten();
             errors.for_each(|error| note(error["message"].as_str().unwrap_or_default()));
             print_proposals(&serde_json::from_value(reply.body["proof"].clone()).unwrap_or_default());
+            print_doubts(&serde_json::from_value::<Vec<_>>(reply.body["doubts"].clone()).unwrap_or_default());
             return Err(Failure::failed("the list was rejected"));
         }
         let progress = serde_json::from_value::<ImportProgress>(reply.expect(200, &format!("--show {show}"))?);
         progress.map_err(|error| Failure::failed(format!("list of sales: unexpected response: {error}")))
     };
     let preview = send(true).await?;
-    preview.notes.iter().for_each(|text| note(text));
+    let is_doubt = |text: &&String| preview.doubts.iter().any(|doubt| doubt.text == **text);
+    preview.notes.iter().filter(|text| !is_doubt(text)).for_each(|text| note(text));
+    print_doubts(&preview.doubts);
     if let Some(proof) = preview.proof.as_ref().filter(|proof| proof.errors().next().is_some()) {
         print_proposals(proof);
         return Err(Failure::failed(
             "the list does not fit --expected-tickets or --sample-barcode, so nothing was imported",
         ));
+    }
+    if !preview.doubts.is_empty() {
+        return Err(Failure::failed("the list may be misread, so nothing was imported"));
+    }
+    if let Some(ticket) = &preview.scanned {
+        let (name, starts, place, price) = (&ticket.name, &ticket.starts, &ticket.place, json!(ticket.price));
+        note(&format!("Compare with the real ticket of your barcode: {name}; {starts}; {place}; price {price}"));
     }
     for kept in &preview.kept {
         note(&format!("Stays, because it was {}: {}, {}", kept.reason.words(), kept.buyer(), kept.title));
@@ -130,9 +160,13 @@ pub async fn import(
         if date.barcodes > 0 {
             words += &format!(", {} with a new barcode", date.barcodes);
         }
-        if let Some(ImportSums { tickets, orders, paid, free_after }) = &date.sums {
+        if date.prices > 0 {
+            words += &format!(", {} with a new price", date.prices);
+        }
+        if let Some(ImportSums { tickets, add_ons, orders, paid, free_after }) = &date.sums {
             let paid = json!(paid);
             words += &format!("; tickets: {tickets}, orders: {orders}, paid: {paid}, free afterwards: {free_after}");
+            words.extend((*add_ons > 0).then(|| format!(", add-ons: {add_ons}")));
         }
         (date.starts.clone(), words)
     }));

@@ -4,11 +4,13 @@
 
 mod countries;
 mod day;
+mod mention;
 mod parts;
 mod places;
 mod zone;
 
 pub use countries::Country;
+pub(crate) use mention::{Local, Mention};
 pub use parts::DateOrder;
 pub use zone::{Shown, Zone, zones};
 

@@ -62,7 +62,7 @@ const WEEKDAYS: [&str; 7] = [
 ];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Token {
+pub(super) enum Token {
     Number(String),
     Word(String),
     Mark(char),
@@ -207,7 +207,7 @@ fn take_zone(text: &str) -> (String, Option<Zone>) {
     }
 }
 
-fn tokens(text: &str) -> Vec<Token> {
+pub(super) fn tokens(text: &str) -> Vec<Token> {
     // In lower case, the Turkish `İ` keeps its dot as a separate character.
     let text = text.to_lowercase().replace('\u{307}', "").replace("a. m.", "am").replace("p. m.", "pm");
     let text = text.replace("a.m.", "am").replace("p.m.", "pm");
@@ -344,12 +344,12 @@ fn is_filler(word: &str) -> bool {
 }
 
 /// Returns the number of days from Monday to the weekday that a word names.
-fn weekday_of(word: &str) -> Option<i8> {
+pub(super) fn weekday_of(word: &str) -> Option<i8> {
     let at = WEEKDAYS.iter().position(|names| names.split_whitespace().any(|name| name == word))?;
     i8::try_from(at).ok()
 }
 
-fn month_of(word: &str) -> Option<i8> {
+pub(super) fn month_of(word: &str) -> Option<i8> {
     let at = MONTHS.iter().position(|names| names.split_whitespace().any(|name| name == word))?;
     i8::try_from(at + 1).ok()
 }

@@ -1,6 +1,7 @@
 //! The barcodes in a cell, and the search for the one that the user has scanned.
 
 use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
 
 use super::fields::Field;
 use super::header::{BARCODE_CHARS, Header};
@@ -67,7 +68,7 @@ pub(super) fn column_of(header: &Header, rows: &[Row], sample: &str) -> Option<(
     Some((at, if has_lists { Field::Barcodes } else { Field::Barcode }))
 }
 
-/// Gives each ticket the values of its line's unread columns that could be barcodes. A column must have no value twice.
+/// Gives each ticket the values of its line's unread columns that could be barcodes, and all its cells. A column must have no value twice.
 pub(super) fn add_other_codes(header: &Header, rows: &[Row], sales: &mut [Sale]) {
     let cell =
         |sale: &Sale, at: usize| Some(code(rows[rows.binary_search_by_key(&sale.line, |row| row.line).ok()?].cell(at)));
@@ -81,7 +82,13 @@ pub(super) fn add_other_codes(header: &Header, rows: &[Row], sales: &mut [Sale])
     };
     let unread = (0..header.0.len()).filter(|at| header.0[*at].1.is_none());
     let columns: Vec<usize> = unread.filter(has_codes).take(OTHER_COLUMNS_MAX).collect();
+    let mut last: (u64, Arc<str>) = (0, Arc::default());
     for sale in sales {
+        if last.0 != sale.line {
+            last =
+                (sale.line, (0..header.0.len()).filter_map(|at| cell(sale, at)).collect::<Vec<_>>().join(" ").into());
+        }
+        sale.cells = last.1.clone();
         let cells = columns.iter().filter_map(|at| cell(sale, *at)).filter(is_code);
         let codes = cells.flat_map(|text| if is_list(text) { listed(text).collect() } else { vec![text] });
         sale.other_codes = codes.map(String::from).collect();

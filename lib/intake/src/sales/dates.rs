@@ -4,16 +4,20 @@ use std::collections::HashMap;
 
 use crate::ParseError;
 use crate::file::cells;
-use crate::moment::{self, DateOrder, Expected, Zone};
+use crate::moment::{self, DateOrder, Expected, Local, Mention, Zone};
+use crate::text::clipped;
 
 /// The most different texts in the column of dates. More are the times of the purchases.
 const TEXTS_MAX: usize = 2_000;
 const MINUTE_MS: u64 = 60_000;
-const OTHER_COLUMN: &str = "If this column is not the date of the event, name another or leave it out";
+const OTHER_COLUMN: &str =
+    "Say under “dates” which one that means. If this column is not the date of the event, name another or leave it out";
 
 /// A date of the production.
 #[derive(Debug, Clone)]
 pub struct Date {
+    /// The id of its show.
+    pub id: String,
     pub starts_ms: u64,
     pub zone: Zone,
 }
@@ -35,9 +39,12 @@ pub(super) fn find<'a>(
     texts.sort_unstable();
     texts.dedup();
     if texts.len() > TEXTS_MAX {
-        return Err(ParseError::invalid(format!("The file has more than {TEXTS_MAX} different dates. {OTHER_COLUMN}")));
+        return Err(ParseError::invalid(format!(
+            "The file has more than {TEXTS_MAX} different dates. Name another column of dates, or none"
+        )));
     }
-    let read = |order| -> Found<'a> { texts.iter().map(|text| (*text, date_of(*text, dates, order))).collect() };
+    let calendar = Calendar::of(dates);
+    let read = |order| -> Found<'a> { texts.iter().map(|text| (*text, calendar.date_of(*text, order))).collect() };
     if let Some(order) = order.or_else(|| cells::agreed(texts.iter().map(|(day, _)| moment::order_of(day)))) {
         return Ok((read(Some(order)), Some(order)));
     }
@@ -66,7 +73,7 @@ fn instant((day, time): Written, zone: &Zone, order: Option<DateOrder>) -> Resul
 fn date_of(written: Written, dates: &[Date], order: Option<DateOrder>) -> Result<usize, ParseError> {
     let mut read: Option<(&Zone, (u64, bool))> = None;
     let (mut exact, mut of_day) = (Vec::new(), Vec::new());
-    for (at, Date { starts_ms, zone }) in dates.iter().enumerate() {
+    for (at, Date { starts_ms, zone, .. }) in dates.iter().enumerate() {
         let (ms, has_time) = match read {
             Some((same, known)) if same.name() == zone.name() => known,
             _ => instant(written, zone, order)?,
@@ -85,14 +92,96 @@ fn date_of(written: Written, dates: &[Date], order: Option<DateOrder>) -> Result
     match (&exact[..], of_day.is_empty()) {
         ([at], _) => Ok(*at),
         ([], true) => Err(ParseError::invalid(format!("The event has no date on “{text}”. {OTHER_COLUMN}"))),
-        ([], false) => Err(ParseError::invalid(format!("No date starts at “{text}”. That day has one at {starts}"))),
-        _ => Err(ParseError::ambiguous(format!("“{text}” can be the date at {starts}. Add the time of day"))),
+        ([], false) => Err(ParseError::invalid(format!(
+            "No date starts at “{text}”. That day has one at {starts}. Say under “dates” which one that means"
+        ))),
+        _ => Err(ParseError::ambiguous(format!(
+            "“{text}” can be the date at {starts}. Add the time of day, or say under “dates” which it is"
+        ))),
     }
 }
 
-/// Returns whether a text can name the day of a date, with day and month in either order.
-pub(super) fn names_day(text: &str, Date { starts_ms, zone }: &Date) -> bool {
-    let day = |ms| zone.local(ms).map(|time| (time.year, time.month, time.day));
-    let read = |order| instant((text, ""), zone, Some(order)).ok();
-    [DateOrder::DayFirst, DateOrder::MonthFirst].into_iter().filter_map(read).any(|(ms, _)| day(ms) == day(*starts_ms))
+/// The dates of a production, for texts that are not written as a date alone.
+pub(super) struct Calendar<'a> {
+    dates: &'a [Date],
+    starts: Vec<Option<Local>>,
+}
+
+/// What a text says about the dates of a production.
+#[derive(Default)]
+pub(super) struct Named {
+    /// The positions of those that it can mean.
+    pub dates: Vec<usize>,
+    /// It has a month and a day, perhaps of no date.
+    pub has_day: bool,
+    /// It has the day and the time of day of a date.
+    pub is_start: bool,
+}
+
+impl<'a> Calendar<'a> {
+    pub fn of(dates: &'a [Date]) -> Calendar<'a> {
+        Calendar { dates, starts: dates.iter().map(|date| Local::of(date.starts_ms, &date.zone)).collect() }
+    }
+
+    fn fitting(&self, fits: impl Fn(Local) -> bool) -> Vec<usize> {
+        (0..self.starts.len()).filter(|at| self.starts[*at].is_some_and(&fits)).collect()
+    }
+
+    /// Returns the dates with the day and the time of day that a text mentions. Of a span, the beginning counts.
+    fn starting(&self, mention: &Mention) -> Vec<usize> {
+        let with = |clocks| {
+            self.fitting(|at| mention.fits_day(at) && (!mention.has_clock() || mention.fits_clock(at, clocks)))
+        };
+        Some(with(1)).filter(|dates| !dates.is_empty()).unwrap_or_else(|| with(usize::MAX))
+    }
+
+    /// Returns the date that the user has named by its id or its start.
+    pub fn chosen(&self, name: &str) -> Result<usize, ParseError> {
+        let unknown = |_| {
+            ParseError::invalid(format!("“{}” is no date of this event. Name its id or its start", clipped(name, 40)))
+        };
+        self.dates
+            .iter()
+            .position(|date| date.id == name)
+            .map_or_else(|| self.date_of((name, ""), None).map_err(unknown), Ok)
+    }
+
+    fn date_of(&self, written: Written, order: Option<DateOrder>) -> Result<usize, ParseError> {
+        let Some(Err(error)) = self.dates.first().map(|date| instant(written, &date.zone, order)) else {
+            return date_of(written, self.dates, order);
+        };
+        let text = format!("{} {}", written.0, written.1);
+        match self.starting(&Mention::of(&text, order))[..] {
+            [at] => Ok(at),
+            _ if error.code == "ambiguous" => {
+                Err(ParseError::ambiguous(format!("{}, or say under “dates” which one it means", error.message)))
+            }
+            _ => Err(ParseError::invalid(format!(
+                "“{}” is not known as one date of the event. {OTHER_COLUMN}",
+                clipped(text.trim(), 80)
+            ))),
+        }
+    }
+
+    /// Returns the dates that a text can name, with day and month in either order.
+    pub fn named(&self, text: &str) -> Named {
+        let mention = Mention::of(text, None);
+        let (starting, has_day) = (self.starting(&mention), mention.has_day());
+        if !starting.is_empty() {
+            let has_time = mention.has_clock() && has_day;
+            // A weekday alone tells only the dates of a production apart.
+            let dates = if has_day || self.dates.len() > 1 { starting } else { Vec::new() };
+            return Named { dates, has_day, is_start: has_time };
+        }
+        // It can be in another zone.
+        let zone = self.dates.first().map(|date| &date.zone).filter(|_| has_day);
+        let read = zone.and_then(|zone| Some((zone, instant((text, ""), zone, None).ok()?.0)));
+        let exact = read.and_then(|(_, ms)| self.dates.iter().position(|date| date.starts_ms == ms));
+        let dates = match (exact, read.and_then(|(zone, ms)| Local::of(ms, zone))) {
+            (Some(at), _) => vec![at],
+            (None, Some(time)) => self.fitting(|at| at.has_day_of(time)),
+            (None, None) => self.fitting(|at| has_day && mention.fits_day(at)),
+        };
+        Named { dates, has_day, is_start: exact.is_some() }
+    }
 }

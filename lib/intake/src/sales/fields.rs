@@ -29,6 +29,10 @@ pub enum Field {
     Total,
     /// The price of all tickets of an order, which each of its lines may repeat.
     OrderTotal,
+    /// An amount that lowers the price of its line, such as a discount or a fee.
+    Deduction,
+    /// Names both the category and the date, as in “Adult, Sun 4 Feb”.
+    DatedCategory,
     /// The beginning of the section's name.
     Level,
     /// One that lists of tickets and seating plans have too.
@@ -39,7 +43,7 @@ pub enum Field {
 /// returns them. A shared column is also recognised by its usual names.
 ///
 /// The keys of imported tickets depend on these headers, so they never change. Users name other columns.
-const FIELDS: [(Field, &str, &str); 30] = [
+const FIELDS: [(Field, &str, &str); 32] = [
     (
         Field::Order,
         "order",
@@ -119,6 +123,8 @@ const FIELDS: [(Field, &str, &str); 30] = [
     (Field::BuyerEmail, "buyer_email", ""),
     (Field::Barcodes, "barcodes", ""),
     (Field::MoreTickets, "more_tickets", ""),
+    (Field::Deduction, "deduction", ""),
+    (Field::DatedCategory, "category_and_date", ""),
 ];
 
 /// The headers that release 0.5.0 did not know. Such a column is only read if all its values fit. A header that is
@@ -238,11 +244,19 @@ impl Field {
             Field::BuyerEmail => "Buyer’s email",
             Field::Total => "Total of the line",
             Field::OrderTotal => "Total of the order",
+            Field::Deduction => "Amount to subtract from the line",
+            Field::DatedCategory => "Category and date",
             Field::Level => "Level",
             Field::Shared(Column::StartsAt) => "Date of the event",
             Field::Shared(Column::Price) => "Price of one ticket",
             Field::Shared(column) => column.label(),
         }
+    }
+
+    /// Returns whether its column gives a field.
+    pub fn is(self, other: Field) -> bool {
+        let is_part = matches!(other, Field::Shared(Column::Category | Column::StartsAt));
+        self == other || (self == Field::DatedCategory && is_part)
     }
 
     /// Returns the field that stands for all that give the same detail, such as the parts of a name.

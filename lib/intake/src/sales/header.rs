@@ -77,7 +77,9 @@ impl Header {
         let mut header = Header(names.into_iter().map(|name| (name, None)).collect());
         for (field, wanted) in chosen.iter().filter(|(_, wanted)| !wanted.is_empty()) {
             if let Some(at) = header.position(wanted) {
-                header.0[at].1 = Some(*field);
+                let is_other =
+                    |own: Field| own != *field && Field::DatedCategory.is(own) && Field::DatedCategory.is(*field);
+                header.0[at].1 = Some(if header.0[at].1.is_some_and(is_other) { Field::DatedCategory } else { *field });
             }
         }
         for (at, Meaning { field, is_added, .. }) in header.candidates(below, edition) {
@@ -127,7 +129,7 @@ impl Header {
     }
 
     pub fn at(&self, wanted: Field) -> Option<usize> {
-        self.0.iter().position(|(_, field)| *field == Some(wanted))
+        self.0.iter().position(|(_, field)| field.is_some_and(|field| field.is(wanted)))
     }
 
     /// Returns the first column with a header, or the one that `#3` names by its number.
@@ -147,9 +149,9 @@ impl Header {
     /// Returns whether a ticket that was imported by the `earlier` header is recognised by this one.
     pub fn has_keys_of(&self, earlier: &Header) -> bool {
         let is_of_key = |field: &Field| match field.family() {
-            Field::Status | Field::Shared(Column::Quantity | Column::Price | Column::Currency | Column::EventName) => {
-                false
-            }
+            Field::Status
+            | Field::Deduction
+            | Field::Shared(Column::Quantity | Column::Price | Column::Currency | Column::EventName) => false,
             // A ticket is also looked for without its barcode.
             Field::Barcode => earlier.at(Field::Barcode).is_some(),
             _ => true,
@@ -162,10 +164,10 @@ impl Header {
         self.at(field).map_or("", |at| &self.0[at].0)
     }
 
-    /// Returns the columns as the readers of cells take them, with `price` as the column of prices.
-    pub fn named(&self, price: Option<Field>) -> Vec<Named> {
+    /// Returns the columns as the readers of cells take them.
+    pub fn named(&self) -> Vec<Named> {
         let column = |field: Option<Field>| match field? {
-            field if Some(field) == price => Some(Column::Price),
+            Field::DatedCategory => Some(Column::Category),
             Field::Shared(column) => Some(column),
             _ => None,
         };
@@ -189,7 +191,7 @@ fn values<'r>(name: &'r str, at: usize, rows: &'r [Row]) -> impl Iterator<Item =
 fn fits(field: Field, name: &str, text: &str) -> bool {
     match field {
         Field::Barcode => BARCODE_CHARS.contains(&text.chars().count()),
-        Field::Name => text.contains(char::is_alphabetic),
+        Field::Name | Field::BuyerName => text.contains(char::is_alphabetic),
         Field::Email | Field::BuyerEmail => email::read(text).is_ok(),
         Field::Status => status::read(text, name).is_ok(),
         Field::Cancelled => status::read_cancelled(text).is_ok(),

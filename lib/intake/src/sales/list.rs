@@ -4,6 +4,7 @@
 //! in both ways: its tickets may have been imported with other keys, and a file that it accepted is still accepted.
 
 use super::barcodes;
+use super::doubt::{Doubt, Topic};
 use super::fields::{Edition, Field};
 use super::header::Header;
 use super::lines;
@@ -78,7 +79,8 @@ fn read_editions(
     let unread: Vec<&str> = table.0.fields().filter(|column| !is_read(column)).map(|(_, name)| name).collect();
     let what =
         if is_other_sheet { "the sheet with barcodes".into() } else { format!("“{}”", unread.join("”, “")) };
-    first.warnings.insert(0, format!("The file is read without {what}, which would give this error: {cause}"));
+    let text = format!("The file is read without {what}, which would give this error: {cause}");
+    first.doubts.insert(0, Doubt::new(Topic::Columns, text, Vec::new()));
     Ok((SalesList { other_reading, ..first }, vec![table.0, header]))
 }
 

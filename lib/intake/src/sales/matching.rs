@@ -11,6 +11,7 @@ use holdfast_ledger::id::{OrderId, ShowId, TicketId};
 use holdfast_ledger::identity::{import_key, normalised};
 use holdfast_ledger::query::{ImportedBuyer, KnownTicket};
 
+use super::doubt::{Doubt, Topic};
 use super::house::House;
 use super::sale::Sale;
 use crate::ParseError;
@@ -75,7 +76,8 @@ pub struct Matching {
     tickets: Vec<Matched>,
     others: Vec<Matched>,
     is_other_sheet: bool,
-    warnings: Vec<String>,
+    /// Signs that the list does not fit the date's plan and categories.
+    pub doubts: Vec<Doubt>,
 }
 
 /// Returns the text by which buyers are compared: the name, or else the address.
@@ -147,8 +149,8 @@ fn keyed(show: ShowId, house: &House, mut sales: Vec<Sale>, source: Option<&str>
     matched
 }
 
-/// Drops the seats that the plan lacks, if the other reading has no seats and needs none. Returns a warning.
-fn drop_unknown_seats(house: &House, date: &mut DateSales) -> Option<String> {
+/// Drops the seats that the plan lacks, if the other reading has no seats and needs none. Returns a doubt.
+fn drop_unknown_seats(house: &House, date: &mut DateSales) -> Option<Doubt> {
     if date.other_reading.is_empty() || date.other_reading.iter().any(|sale| sale.seat.is_some()) {
         return None;
     }
@@ -163,17 +165,17 @@ fn drop_unknown_seats(house: &House, date: &mut DateSales) -> Option<String> {
             sale.seat = None;
         }
     }
-    warning
+    warning.map(|text| Doubt::new(Topic::Seat, text, Vec::new()))
 }
 
 impl Matching {
     pub fn new(show: ShowId, house: &House, mut date: DateSales) -> Matching {
-        let mut warnings = Vec::from_iter(drop_unknown_seats(house, &mut date));
+        let mut doubts = Vec::from_iter(drop_unknown_seats(house, &mut date));
         let tickets = keyed(show, house, date.sales, date.source.as_deref());
         let readings = [date.other_reading].into_iter().chain(date.usual_readings);
         let others = readings.flat_map(|sales| keyed(show, house, sales, date.source.as_deref())).collect();
-        warnings.extend(house.products_warning(tickets.iter().map(|it| &it.sale)));
-        Matching { tickets, others, is_other_sheet: date.is_other_sheet, warnings }
+        doubts.extend(house.products_doubt(tickets.iter().map(|it| &it.sale)));
+        Matching { tickets, others, is_other_sheet: date.is_other_sheet, doubts }
     }
 
     /// Returns the keys under which the date may have the list's tickets.
@@ -186,11 +188,11 @@ impl Matching {
         keys
     }
 
-    /// Returns the list's tickets, the valid ones first, and signs that it does not fit the date. `stored` has what the
+    /// Returns the list's tickets, the valid ones first, and a warning about another sheet. `stored` has what the
     /// date knows of [`Matching::keys`].
-    pub fn finish(mut self, stored: &HashMap<ImportKey, Stored>) -> (Vec<Matched>, Vec<String>) {
+    pub fn finish(mut self, stored: &HashMap<ImportKey, Stored>) -> (Vec<Matched>, Option<String>) {
         if stored.is_empty() {
-            return (self.tickets, self.warnings);
+            return (self.tickets, None);
         }
         let mut taken = HashSet::new();
         for ticket in &mut self.tickets {
@@ -202,14 +204,15 @@ impl Matching {
         self.find_by_other_codes(stored, &mut taken);
         self.compare_known(stored);
         let mut of_others = self.others.iter().filter(|_| self.is_other_sheet).filter_map(|it| stored.get(&it.key));
-        if let Some(Stored { buyer, .. }) = of_others.find(|it| it.ticket.held.is_some() && !taken.contains(&it.id())) {
-            self.warnings.push(format!(
+        let lacking = of_others.find(|it| it.ticket.held.is_some() && !taken.contains(&it.id()));
+        let warning = lacking.map(|Stored { buyer, .. }| {
+            format!(
                 "An earlier import of another sheet has given “{}” a ticket that this sheet does not have for that date. \
                  Refund such tickets at the box office",
                 if buyer.order.is_empty() { &buyer.name } else { &buyer.order }
-            ));
-        }
-        (self.tickets, self.warnings)
+            )
+        });
+        (self.tickets, warning)
     }
 
     /// Finds tickets without a barcode that have the source, order, place and buyer of a line with one.

@@ -18,7 +18,7 @@ pub(super) fn unread(header: &Header) -> Option<String> {
 
 /// Returns a note for each detail that no column gives.
 pub(super) fn missing(header: &Header, has_other_dates: bool) -> Vec<String> {
-    let lacks = |family| header.fields().all(|(field, _)| field.family() != family);
+    let lacks = |family| header.fields().all(|(field, _): (Field, &str)| !field.family().is(family));
     let is_single = lacks(Field::Shared(Column::Quantity)) && header.at(Field::Shared(Column::SeatThru)).is_none();
     let missing = [
         (lacks(Field::Shared(Column::Price)), "the price, so a cancellation lists nothing to repay"),
@@ -62,27 +62,6 @@ pub(super) fn divided_orders(sales: &[Sale]) -> Option<String> {
         "Orders are counted by their numbers. Each further name or address in one, as on line {}, gets an order of its \
          own here, with the same number",
         other.line
-    ))
-}
-
-/// Returns a warning if the prices are read for each ticket, and mostly grow with the quantity within a category.
-pub(super) fn prices_like_totals(header: &Header, sales: &[Sale]) -> Option<String> {
-    header.at(Field::Shared(Column::Quantity))?;
-    let column = header.reference(header.at(Field::Shared(Column::Price))?);
-    let (mut firsts, mut compared, mut proportional) = (HashMap::new(), 0, Vec::new());
-    let lines = sales.chunk_by(|one, next| one.line == next.line).map(|tickets| (&tickets[0], tickets.len() as u128));
-    for (sale, count) in lines.filter(|(sale, _)| sale.is_valid() && sale.price_minor > 0) {
-        let (first, first_count) = *firsts.entry((&sale.category, &sale.section)).or_insert((sale, count));
-        compared += usize::from(count != first_count);
-        if count != first_count && u128::from(sale.price_minor) * first_count == u128::from(first.price_minor) * count {
-            proportional.push((first.line, sale.line));
-        }
-    }
-    let (first, other) = proportional.first().filter(|_| 2 * proportional.len() > compared)?;
-    Some(format!(
-        "The column “{column}” is read as the price of one ticket, but grows with the quantity, as on lines {first} and \
-         {other}. If it is for all tickets of a line, read it as “{}”",
-        Field::Total.label()
     ))
 }
 

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
+use super::doubt::{Explanations, Proposal};
 use super::doubts::{quantity, quoted};
 use super::fields::Field;
 use super::header::Header;
@@ -25,28 +26,6 @@ const PER_COLUMN_MAX: usize = 2;
 /// Proposals that cost more than this above the likeliest are not made.
 const COST_SPREAD_MAX: usize = 2;
 const QUANTITY: Field = Field::Shared(Column::Quantity);
-
-/// Choices to add to the [`Options`], with which a list has the expected number of tickets.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Proposal {
-    /// What it assumes, in sentences.
-    pub text: String,
-    pub columns: Vec<(Field, String)>,
-    pub states: Vec<(String, Status)>,
-    pub leave_out: Vec<(String, Vec<String>)>,
-    pub left_out_lines: Vec<u64>,
-    /// Higher for a less likely one.
-    cost: usize,
-}
-
-/// The result of a search.
-#[derive(Debug, Default)]
-pub struct Explanations {
-    /// The likeliest first.
-    pub proposals: Vec<Proposal>,
-    /// The unread columns that could change the number.
-    pub columns: Vec<String>,
-}
 
 /// A line that may count, with its number of tickets.
 pub(super) type Counted<'a> = (&'a Line<'a>, usize);

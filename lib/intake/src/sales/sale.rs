@@ -1,10 +1,12 @@
 //! What a list of sales is read for, and what is read from it.
 
+use std::sync::Arc;
+
 use holdfast_ledger::money::Currency;
 
 use super::dates::Date;
+use super::doubt::{Doubt, Explanations, Topic};
 use super::fields::Field;
-use super::proposals::Explanations;
 use super::status::Status;
 use crate::file::report::Wrong;
 use crate::moment::DateOrder;
@@ -27,6 +29,12 @@ pub struct Options {
     pub states: Vec<(String, Status)>,
     /// The name of the category that a word in the column of categories means.
     pub categories: Vec<(String, String)>,
+    /// The date that a word in the column of dates means: its [id](Date::id), or its start.
+    pub dates: Vec<(String, String)>,
+    /// Amounts are in the currency's minor unit.
+    pub is_in_cents: bool,
+    /// The doubts that the user has checked.
+    pub confirmed: Vec<Topic>,
     /// Columns, each with the words whose lines give no ticket and end none.
     pub leave_out: Vec<(String, Vec<String>)>,
     pub left_out_lines: Vec<u64>,
@@ -48,6 +56,10 @@ pub struct Run {
     pub dates: Vec<Date>,
     /// The position of the date that a list without dates is for.
     pub own: usize,
+    /// The price of that date's dearest category, in minor units.
+    pub dearest_minor: u64,
+    /// The names of that date's add-ons, which do not count as tickets.
+    pub add_ons: Vec<String>,
 }
 
 /// One ticket of a list.
@@ -60,6 +72,8 @@ pub struct Sale {
     pub barcode: Option<String>,
     /// The codes of its line that are not read as barcodes, but that an earlier import may have read so.
     pub other_codes: Vec<String>,
+    /// The cells of its line as one text, if the file [may have been imported](Options::may_be_imported).
+    pub cells: Arc<str>,
     /// Empty if the line has none.
     pub name: String,
     pub email: Option<String>,
@@ -81,14 +95,27 @@ impl Sale {
     }
 }
 
+/// A column that is not read as the seats.
+#[derive(Debug, Clone)]
+pub struct PlaceColumn {
+    /// As in [`Options::columns`].
+    pub reference: String,
+    /// Some of its values, each with its line.
+    pub cells: Vec<(u64, String)>,
+}
+
 #[derive(Debug, Default)]
 pub struct SalesList {
     pub sales: Vec<Sale>,
     pub faults: Vec<Wrong>,
     /// Decisions of the parser that the user should see.
     pub notes: Vec<String>,
-    /// Signs that the file is misread.
+    /// Signs that the file is misread, which the user must answer.
+    pub doubts: Vec<Doubt>,
+    /// Such signs that stop no import.
     pub warnings: Vec<String>,
+    /// The columns that may name the seats of lines without one.
+    pub place_columns: Vec<PlaceColumn>,
     /// The header of each column that is read.
     pub columns: Vec<(Field, String)>,
     /// The note about the columns that are not read, if there are any.

@@ -34,7 +34,7 @@ impl<T> Words<T> {
         Words(meanings.map(|(text, meaning)| (word(text).to_lowercase(), meaning)).collect())
     }
 
-    fn exact(&self, text: &str) -> Option<&T> {
+    pub fn exact(&self, text: &str) -> Option<&T> {
         if self.0.is_empty() { None } else { self.0.get(&word(text).to_lowercase()) }
     }
 
@@ -52,7 +52,7 @@ pub(super) struct Line<'r> {
     pub is_left_out: bool,
     /// The line of its order from which it has its state, and a name or an address that it lacks.
     pub continues: Option<&'r Row>,
-    /// It has no state and counts as valid, although the first state of its order is cancelled.
+    /// It has no state or cancellation, and counts as valid, although the first line of its order is cancelled.
     pub is_of_cancelled_order: bool,
 }
 
@@ -124,6 +124,7 @@ pub(super) fn select<'r>(header: &Header, rows: &[&'r Row], options: &Options) -
         lines.push(Line { row, status, is_left_out, continues: None, is_of_cancelled_order: false });
     }
     follow_orders(header, &mut lines, &read_state);
+    follow_cancellations(header, &mut lines, said.exact("") == Some(&Status::OfOrder));
     Ok(lines)
 }
 
@@ -150,6 +151,26 @@ fn follow_orders(header: &Header, lines: &mut [Line], read_state: &dyn Fn(&str) 
             line.continues = first.map(|(row, _)| *row);
         } else if is_blank(line) && line.may_count() {
             line.is_of_cancelled_order = matches!(first, Some((_, Ok(Status::Cancelled))));
+        }
+    }
+}
+
+/// Compares the lines without a cancellation with the first line of their order. A line that has all the other cells of
+/// that one stands for itself, as in a list that cancels single tickets.
+fn follow_cancellations(header: &Header, lines: &mut [Line], has_state_of_order: bool) {
+    let Some((order, cancelled)) = header.at(Field::Order).zip(header.at(Field::Cancelled)) else { return };
+    let mut firsts = HashMap::new();
+    for line in lines.iter_mut().filter(|line| !value(line.row, order).is_empty()) {
+        let (first, is_cancelled) =
+            *firsts.entry(value(line.row, order)).or_insert((line.row, line.has(Status::Cancelled)));
+        let is_lacking = |at: usize| value(line.row, at).is_empty() && !value(first, at).is_empty();
+        if is_cancelled && is_lacking(cancelled) && line.may_count() {
+            let is_continued = (0..header.0.len()).any(|at| at != cancelled && is_lacking(at));
+            if has_state_of_order {
+                (line.status, line.continues) = (Ok(Status::Cancelled), Some(first));
+            } else {
+                line.is_of_cancelled_order |= is_continued;
+            }
         }
     }
 }

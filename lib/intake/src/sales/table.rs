@@ -100,12 +100,12 @@ impl Table {
         first_values(self.below(), at)
     }
 
-    /// Returns the different words of a column, each with its number of lines. `None` if it has too many.
-    pub fn words(&self, at: usize) -> Option<Vec<(String, usize)>> {
-        let mut texts: Vec<(&str, usize)> = Vec::new();
-        for text in
-            self.below().iter().map(|row| value(row, at)).filter(|text| text.is_empty() || *text != self.name(at))
-        {
+    /// Returns the different words of a column, each with its number of lines. `None` if it has too many. The words of
+    /// the column `beside` follow its own, as a time of day follows its day.
+    pub fn words(&self, at: usize, beside: Option<usize>) -> Option<Vec<(String, usize)>> {
+        let mut texts: Vec<([&str; 2], usize)> = Vec::new();
+        let all = self.below().iter().map(|row| [value(row, at), beside.map_or("", |at| value(row, at))]);
+        for text in all.filter(|[text, _]| text.is_empty() || *text != self.name(at)) {
             match texts.iter().position(|(known, _)| *known == text) {
                 Some(known) => texts[known].1 += 1,
                 None if texts.len() == WORDS_MAX => return None,
@@ -113,7 +113,7 @@ impl Table {
             }
         }
         let mut words: Vec<(String, usize)> = Vec::new();
-        for (text, lines) in texts.into_iter().map(|(text, lines)| (word(text), lines)) {
+        for (text, lines) in texts.into_iter().map(|(text, lines)| (word(&text.join(" ")), lines)) {
             match words.iter_mut().find(|(known, _)| known.to_lowercase() == text.to_lowercase()) {
                 Some(known) => known.1 += lines,
                 None => words.push((text, lines)),
@@ -133,7 +133,8 @@ impl Table {
     /// usual reading count as chosen, so that the tickets of an earlier import keep their keys.
     pub fn choose(&self, wanted: &[Option<Field>]) -> Result<(Vec<Option<Field>>, Options), ParseError> {
         let wanted_at = |field: Field| {
-            let columns = (0..self.header.0.len().min(wanted.len())).filter(|at| wanted[*at] == Some(field));
+            let columns =
+                (0..self.header.0.len().min(wanted.len())).filter(|at| wanted[*at].is_some_and(|it| it.is(field)));
             // Of two columns for one field, the changed one is meant.
             columns.min_by_key(|at| self.header.0[*at].1 == Some(field))
         };

@@ -5,7 +5,7 @@ use holdfast_intake::sales::{Field, Options, SalesList, Table, shows_sales};
 use holdfast_ledger::money::Currency;
 
 use crate::book::{BOOK, row, sheet, workbook};
-use crate::sales::{read, read_with, tickets};
+use crate::sales::{read, read_with, tickets, warnings};
 
 fn naming(field: Field, header: &str) -> Options {
     Options { columns: vec![(field, header.into())], ..Options::default() }
@@ -17,7 +17,7 @@ fn has(texts: &[String], words: &str) -> bool {
 
 /// Returns the tickets of a list that causes no warning.
 fn certain(list: &SalesList) -> Vec<String> {
-    assert_eq!(list.warnings, [""; 0]);
+    assert_eq!(warnings(list), [""; 0]);
     tickets(list)
 }
 
@@ -80,11 +80,11 @@ fn the_sheet_with_barcodes_is_preferred() {
 fn an_unread_quantity_is_pointed_out_in_any_language() {
     for [first, second] in [["1", "4"], ["1 x Floor", "3x Floor; 1x Child"], ["Floor (x1)", "Floor × 4"]] {
         let list = read(&format!("name,枚数\nAda,{first}\nBo,{second}\n"));
-        let [warning] = &list.warnings[..] else { panic!("{:?}", list.warnings) };
+        let [warning] = &warnings(&list)[..] else { panic!("{:?}", warnings(&list)) };
         assert!(warning.contains("“枚数” looks like a number of tickets") && warning.contains("Line 3"), "{warning}");
     }
-    assert!(has(&read("name,Amount\nAda,2\n").warnings, "“Amount” looks like a number of tickets"));
-    assert_eq!(read("No.,name,Event ID,Age,status\n1,Ada,3,41,paid\n2,Bo,3,29,paid\n").warnings, [""; 0]);
+    assert!(has(&warnings(&read("name,Amount\nAda,2\n")), "“Amount” looks like a number of tickets"));
+    assert_eq!(warnings(&read("No.,name,Event ID,Age,status\n1,Ada,3,41,paid\n2,Bo,3,29,paid\n")), [""; 0]);
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn an_unread_status_is_pointed_out_in_any_language() {
         ("name,status,Refunded amount\nAda,paid,0.00\nCy,paid,20.00\n", "“Refunded amount” looks like a status"),
         ("name,approval_status\nAda,approved\nCy,perhaps\n", "Line 3 has “perhaps”"),
     ] {
-        assert!(has(&read(file).warnings, words), "{file}: {:?}", read(file).warnings);
+        assert!(has(&warnings(&read(file)), words), "{file}: {:?}", warnings(&read(file)));
     }
 }
 
@@ -104,10 +104,10 @@ fn an_unread_status_is_pointed_out_in_any_language() {
 fn unread_companions_and_dates_are_pointed_out() {
     let guests = read("Name,RSVP,Guests\nAda,Yes,1\nBo,Yes,\nCy,No,\n");
     assert_eq!(tickets(&guests), ["0|||Ada||0", "0|||Bo||0", "0|||Cy||0 cancelled"]);
-    assert!(has(&guests.warnings, "“Guests” has 1 on some lines"), "{:?}", guests.warnings);
+    assert!(has(&warnings(&guests), "“Guests” has 1 on some lines"), "{:?}", warnings(&guests));
     let dates = read("Nom;Statut;Achat;Séance\nAda;Validé;07/11/34;03/02/35\nBo;Validé;08/11/34;04/02/35\n");
-    let [warning] = &dates.warnings[..] else { panic!("{:?}", dates.warnings) };
-    assert!(warning.contains("“Séance” looks like the date of the event, and is not read. Line 3"), "{warning}");
+    let [warning] = &warnings(&dates)[..] else { panic!("{:?}", warnings(&dates)) };
+    assert!(warning.contains("“Séance” may name the date of the event, and is not read as that. Line 3"), "{warning}");
 }
 
 #[test]
@@ -115,7 +115,7 @@ fn a_quantity_that_each_line_of_an_order_repeats_is_not_multiplied() {
     let file = "Booking ID,Number of Tickets,Ticket Number,Ticket Status\nb1,2,7001,Unrefunded\nb1,2,7002,Unrefunded\n";
     assert_eq!(certain(&read(file)), ["0|b1|7001|||0", "0|b1|7002|||0"]);
     let without_barcodes = read_with(file.as_bytes(), &naming(Field::Barcode, ""));
-    assert!(has(&without_barcodes.warnings, "“Number of Tickets”. If each line is one ticket"));
+    assert!(has(&warnings(&without_barcodes), "“Number of Tickets”. If each line is one ticket"));
 }
 
 #[test]
@@ -137,9 +137,9 @@ fn a_file_that_was_accepted_without_a_column_still_is_and_gets_a_warning() {
     let list = read("order,barcode,Tickets purchased\n7,1234,3\n");
     assert_eq!(tickets(&list), ["0|7|1234|||0"]);
     assert!(
-        has(&list.warnings, "without “Tickets purchased”, which would give this error: line 2"),
+        has(&warnings(&list), "without “Tickets purchased”, which would give this error: line 2"),
         "{:?}",
-        list.warnings
+        warnings(&list)
     );
 }
 

@@ -1,6 +1,7 @@
 //! Tests of texts that people type, and of ticket files as people, spreadsheets and Windows write them.
 
 mod book;
+mod doubts;
 mod exports;
 mod files;
 mod limits;

@@ -5,7 +5,7 @@ use holdfast_intake::sales::{Field, Options, Proposal, SalesList, Status, Table,
 use holdfast_ledger::money::Currency;
 
 use crate::book::{BOOK, row, sheet, workbook};
-use crate::sales::{read, read_with, tickets};
+use crate::sales::{read, read_with, tickets, warnings};
 
 fn naming(columns: &[(&str, &str)]) -> Options {
     let columns = columns.iter().map(|(field, header)| (Field::of_name(field).expect("a field"), header.to_string()));
@@ -119,23 +119,11 @@ fn a_barcode_inside_a_link_is_pointed_out() {
     let scanned =
         |sample: &str| read_with(file, &Options { sample_barcode: Some(sample.into()), ..Options::default() });
     let (list, mistyped) = (scanned("K1002"), scanned("K100"));
-    let error = list.sample.expect("a result").expect_err("no ticket");
+    let error = list.sample.clone().expect("a result").expect_err("no ticket");
     assert!(error.contains("“Linkki” has this barcode only as a part of a longer text, on line 3"), "{error}");
-    assert_eq!(list.warnings, [""; 0]);
-    assert!(mistyped.sample.expect("a result").expect_err("no ticket").starts_with("No column"));
-    assert!(mistyped.warnings[0].contains("another code under “Linkki”"));
-}
-
-#[test]
-fn prices_that_grow_with_the_quantity_are_pointed_out() {
-    let warnings = |header: &str, [two, three]: [u32; 2]| {
-        let lines = format!("Ada,Full,2,{two}\nBo,Child,1,30\nCy,Full,1,50\nDi,Child,3,{three}\n");
-        read(&format!("name,category,quantity,{header}\n{lines}")).warnings
-    };
-    assert!(warnings("Price", [100, 90])[0].contains("grows with the quantity, as on lines 2 and 4"));
-    for (header, prices) in [("Price", [50, 30]), ("Price", [100, 30]), ("Total", [100, 90])] {
-        assert_eq!(warnings(header, prices), [""; 0]);
-    }
+    assert_eq!(warnings(&list), [""; 0]);
+    assert!(mistyped.sample.clone().expect("a result").expect_err("no ticket").starts_with("No column"));
+    assert!(warnings(&mistyped)[0].contains("another code under “Linkki”"));
 }
 
 #[test]
@@ -175,9 +163,9 @@ fn unread_codes_addresses_and_totals_are_pointed_out() {
         ("name,Total gross\nAda,40.00\nBo,60.00\n", "If the lines are whole orders"),
         ("name,Estado de pago\nAda,Aprovado\nBo,Recusado\n", "Its values are “Aprovado”, “Recusado”"),
     ] {
-        assert!(read(file).warnings.iter().any(|warning| warning.contains(words)), "{:?}", read(file).warnings);
+        assert!(warnings(&read(file)).iter().any(|warning| warning.contains(words)), "{:?}", warnings(&read(file)));
     }
-    assert_eq!(read("name,Ostettu,Hinta\nAda,2034-11-07,20.50\nBo,2034-11-08,30.50\n").warnings, [""; 0]);
+    assert_eq!(warnings(&read("name,Ostettu\nAda,2034-11-07\nBo,2034-11-08\n")), [""; 0]);
 }
 
 #[test]

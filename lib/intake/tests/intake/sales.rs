@@ -10,11 +10,13 @@ use holdfast_ledger::id::{CategoryId, Id, TicketId};
 fn run() -> Run {
     let zone = Zone::read("Europe/Berlin").expect("a zone");
     let date = |text: &str| Date {
+        id: format!("show {text}"),
         starts_ms: moment::read(text, Expected { zone: Some(&zone), order: None }).expect("a time"),
         zone: zone.clone(),
     };
     let dates = ["2035-02-03 19:30", "2035-02-04 15:00", "2035-02-04 19:30", "2035-03-02 19:30"].map(date).to_vec();
-    Run { name: "Hamlet".into(), currency: "EUR".parse().expect("a currency"), dates, own: 0 }
+    let currency = "EUR".parse().expect("a currency");
+    Run { name: "Hamlet".into(), currency, dates, own: 0, dearest_minor: 4000, add_ons: Vec::new() }
 }
 
 pub fn read_with(file: &[u8], options: &Options) -> SalesList {
@@ -23,6 +25,12 @@ pub fn read_with(file: &[u8], options: &Options) -> SalesList {
 
 pub fn read(file: &str) -> SalesList {
     read_with(file.as_bytes(), &Options::default())
+}
+
+/// Returns the warnings, and the doubts other than those about a few texts that may be dates.
+pub fn warnings(list: &SalesList) -> Vec<String> {
+    let doubts = list.doubts.iter().map(|doubt| &doubt.text).filter(|text| !text.ends_with("name other dates?"));
+    doubts.chain(&list.warnings).cloned().collect()
 }
 
 /// Returns each ticket as `date|order|barcode|name|row and seat|price`.
@@ -105,19 +113,59 @@ fn barcodes_that_may_have_lost_their_zeros_get_a_note() {
     assert!(!has_note("barcode\n012345\n98765\n234567\n"));
 }
 
-#[test]
-fn a_place_is_found_or_its_choices_are_named() {
-    let id = |number| Id::mint(0, 1, number);
+fn id(number: u32) -> Id {
+    Id::mint(0, 1, number)
+}
+
+/// Returns a house with standing room, and the seats A1 and B1 in the stalls and A1 in the circle.
+fn house() -> House {
     let category = |number, name: &str, price: &str, is_standing| HouseCategory {
         id: CategoryId(id(number)),
         name: name.into(),
         prices: vec![price.into()],
         is_standing,
+        is_add_on: false,
     };
     let mut house = House::new(vec![category(0, "Seats", "Child", false), category(1, "Floor", "Early bird", true)]);
     for (number, seat) in [(2, ["Stalls", "A", "1"]), (3, ["Circle", "A", "1"]), (4, ["Stalls", "B", "1"])] {
         house.add_seat(seat, TicketId(id(number)), CategoryId(id(0)));
     }
+    house
+}
+
+#[test]
+fn a_cell_has_a_whole_place_or_several() {
+    let (house, seat) = (house(), |number| Ok(ImportStock::Seat(TicketId(id(number)))));
+    let places = |cell: &str| {
+        let list = read(&format!("name,seat\nAda,\"{cell}\"\n"));
+        list.sales.iter().map(|sale| house.place(sale).map_err(|error| error.code)).collect::<Vec<_>>()
+    };
+    for cell in
+        ["Row B, Seat 1", "Stalls - B - 1", "Reihe B | Platz 01", "Seat 1, Row B", "Stalls B1", "Rivi B paikka 1"]
+    {
+        assert_eq!(places(cell), [seat(4)], "{cell}");
+    }
+    for cell in ["Circle, Row A, Seat 1, Circle, Row A, Seat 1", "Circle A 1; Circle A 1"] {
+        assert_eq!(places(cell), [seat(3), seat(3)], "{cell}");
+    }
+    assert_eq!(places("Stalls Row B, Seats 1-2"), [seat(4), Err("unknown_seat")]);
+    assert_eq!(places("Row A, Seat 1"), [Err("ambiguous")]);
+    for cell in ["Circle B 1", "Row B, Seat 2, Seat 1"] {
+        assert_eq!(places(cell), [Err("unknown_seat")], "{cell}");
+    }
+}
+
+#[test]
+fn unread_places_of_the_plan_are_questioned() {
+    let answer = |file: &str| house().seat_doubt(&read(file).place_columns).map(|doubt| doubt.answers[0].text.clone());
+    assert_eq!(answer("name,Info\nAda,Stalls/B/1\n").as_deref(), Some("“Info” names the seats."));
+    assert_eq!(answer("name,Rivi,Paikka\nAda,B,1\n").as_deref(), Some("“Rivi” is the row, and “Paikka” the seat."));
+    assert_eq!(answer("name,Age,Note\nAda,41,Gate 7\n"), None);
+}
+
+#[test]
+fn a_place_is_found_or_its_choices_are_named() {
+    let house = house();
     let place = |cells: &str| {
         let list = read(&format!("name,category,section,row,seat\nAda,{cells}\n"));
         house.place(&list.sales[0]).map_err(|error| error.code)
@@ -125,6 +173,7 @@ fn a_place_is_found_or_its_choices_are_named() {
     let (seat, standing) =
         (|number| Ok(ImportStock::Seat(TicketId(id(number)))), ImportStock::Category(CategoryId(id(1))));
     assert_eq!([place(",circle,a,01"), place("Circle,,A,1"), place(",,,B1")], [seat(3), seat(3), seat(4)]);
+    assert_eq!([place(",,Circle Row A,1"), place(",,B,Seat 1"), place(",,B,B1")], [seat(3), seat(4), seat(4)]);
     assert_eq!([place("floor,,,GA"), place("Early bird,,,"), place("Floor,,,0")], [Ok(standing); 3]);
     let faults = [",,A,1", ",Circle,B,1", ",,C,1", "VIP,,,"].map(|cells| place(cells).expect_err("no place"));
     assert_eq!(faults, ["ambiguous", "unknown_section", "unknown_seat", "unknown_category"]);

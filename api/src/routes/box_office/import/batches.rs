@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use holdfast_ledger::command::{Command, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket};
+use holdfast_ledger::command::{Command, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LatePrice};
 use holdfast_ledger::entities::ImportFile;
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
@@ -51,7 +51,7 @@ fn orders(mut tickets: Vec<NewTicket>) -> Vec<ImportedOrder> {
 /// Returns the commands for one date.
 pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: ImportFile) -> Vec<Batch> {
     let batch = |import: Import, tagged: ImportFields| Batch {
-        size: size(&import) + tagged.barcodes.as_ref().map_or(0, Vec::len),
+        size: size(&import) + tagged.barcodes.as_ref().map_or(0, Vec::len) + tagged.prices.as_ref().map_or(0, Vec::len),
         emails: import.orders.iter().filter(|order| import.notify && order.email.is_some()).count(),
         command: Command::ImportOrders { show, import: Box::new(import), tagged },
     };
@@ -59,6 +59,9 @@ pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: ImportFile) ->
     let late = barcodes
         .chunks(BATCH_TICKETS)
         .map(|some| ImportFields { barcodes: Some(some.to_vec()), ..ImportFields::default() });
+    let prices = std::mem::take(&mut changes.prices);
+    let priced = |some: &[LatePrice]| ImportFields { prices: Some(some.to_vec()), ..ImportFields::default() };
+    let late = late.chain(prices.chunks(BATCH_TICKETS).map(priced));
     let imports = imports(changes, notify)
         .into_iter()
         .map(|import| batch(import, ImportFields { file: Some(file), ..ImportFields::default() }));

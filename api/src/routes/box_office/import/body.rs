@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_intake::file::{COLUMNS_MAX, Limits};
 use holdfast_intake::moment::DateOrder;
 use holdfast_intake::price::DecimalMark;
-use holdfast_intake::sales::{self, Field, Options, Run, SalesList, Status};
+use holdfast_intake::sales::{self, Field, Options, Run, SalesList, Status, Topic};
 use holdfast_intake::text::tidy;
 use holdfast_ledger::entities::ImportFile;
 use serde::Deserialize;
@@ -23,6 +23,8 @@ const SOURCE_CHARS_MAX: usize = 100;
 /// The longest member that says what values mean, in bytes, and the most lines that are left out by their numbers.
 const MEANINGS_BYTES_MAX: usize = 64 << 10;
 const LEFT_OUT_LINES_MAX: usize = 100;
+/// The most topics that a request confirms. It may repeat one.
+const CONFIRMED_MAX: usize = 100;
 
 /// A list of tickets that were sold elsewhere: exactly one of `text` and `base64`, or an `importId` to undo.
 #[derive(Deserialize, ToSchema)]
@@ -41,7 +43,7 @@ pub struct ImportBody<'a> {
     #[schema(value_type = Option<BTreeMap<String, String>>)]
     columns: Raw<'a>,
     /// The number of valid tickets that the former system shows for this file, including those that are imported
-    /// already. If the file has another, nothing is imported.
+    /// already, and with or without add-ons. If the file has another, nothing is imported.
     #[schema(value_type = Option<u32>)]
     expected_tickets: Raw<'a>,
     /// The barcode of one valid ticket. The column that has it is read as the barcodes, unless `columns` names them. If
@@ -55,6 +57,17 @@ pub struct ImportBody<'a> {
     /// The name of the category that each word in the column of categories means. The empty word is a line without one.
     #[schema(value_type = Option<BTreeMap<String, String>>)]
     categories: Raw<'a>,
+    /// The date that each word in the column of dates means: the id of its show, or its start. With a column of times,
+    /// a word is the day, a space and the time.
+    #[schema(value_type = Option<BTreeMap<String, String>>)]
+    dates: Raw<'a>,
+    /// `true`: the amounts are in cents, or another minor unit of the currency.
+    #[schema(value_type = Option<bool>)]
+    cents: Raw<'a>,
+    /// The topics of the doubts that a person has checked: `barcode`, `name`, `date`, `seat`, `price`, `unit`, `columns`
+    /// or `new`.
+    #[schema(value_type = Option<Vec<String>>)]
+    confirm: Raw<'a>,
     /// Headers, each with the words whose lines give no ticket, such as `{"Product": ["Parking"]}`. `*` is any value.
     #[schema(value_type = Option<BTreeMap<String, Vec<String>>>)]
     leave_out: Raw<'a>,
@@ -125,6 +138,10 @@ fn states(raw: Raw<'_>) -> Option<Vec<(String, Status)>> {
     meanings::<String>(raw)?.into_iter().map(|(word, name)| Some((word, Status::of_name(&name)?))).collect()
 }
 
+fn topics(raw: Raw<'_>) -> Option<Vec<Topic>> {
+    fields::array(raw, CONFIRMED_MAX)?.into_iter().map(|name| Topic::of_name(&fields::text(Some(name))?)).collect()
+}
+
 fn line_numbers(raw: Raw<'_>) -> Option<Vec<u64>> {
     fields::array(raw, LEFT_OUT_LINES_MAX)?.into_iter().map(|line| fields::unsigned(Some(line))).collect()
 }
@@ -145,9 +162,12 @@ impl ImportBody<'_> {
         let filled = |raw| fields::text(raw).map(|text| text.trim().to_string()).filter(|text| !text.is_empty());
         let filters = |raw| meanings(raw).filter(|columns| columns.len() <= COLUMNS_MAX);
         let of_columns = "Must map columns such as order, barcode and name to their headers";
-        let of_states = "Must map words to paid, unpaid, waiting, cancelled or order";
-        let of_categories = "Must map words to the names of categories";
-        let (of_filters, of_lines) = ("Must map headers to lists of words", "Must list at most 100 numbers of lines");
+        let of_states = "Must map words to paid, unpaid, waiting, cancelled or order, in at most 64 KiB";
+        let of_categories = "Must map words to the names of categories, in at most 64 KiB";
+        let of_dates = "Must map words to the ids or starts of dates, in at most 64 KiB";
+        let of_topics = "Must list barcode, name, date, seat, price, unit, columns or new, in at most 100 items";
+        let of_filters = "Must map headers to lists of words, in at most 64 KiB";
+        let of_lines = "Must list at most 100 numbers of lines";
         Options {
             columns: errors.optional(self.columns, columns, "columns", of_columns).unwrap_or_default(),
             // A JSON string is Unicode already.
@@ -158,6 +178,9 @@ impl ImportBody<'_> {
             header_line: errors.optional(self.header_line, fields::unsigned, "headerLine", "Must be a whole number"),
             states: errors.optional(self.states, states, "states", of_states).unwrap_or_default(),
             categories: errors.optional(self.categories, meanings, "categories", of_categories).unwrap_or_default(),
+            dates: errors.optional(self.dates, meanings, "dates", of_dates).unwrap_or_default(),
+            is_in_cents: errors.flag(self.cents, "cents"),
+            confirmed: errors.optional(self.confirm, topics, "confirm", of_topics).unwrap_or_default(),
             leave_out: errors.optional(self.leave_out, filters, "leaveOut", of_filters).unwrap_or_default(),
             left_out_lines: errors
                 .optional(self.leave_out_lines, line_numbers, "leaveOutLines", of_lines)
@@ -212,19 +235,6 @@ impl ImportBody<'_> {
 }
 
 impl ImportRequest {
-    /// Returns whether the request states a fact or a meaning. Only then is the file compared with imports that have read
-    /// it in another way, because other clients may send one file with several readings on purpose.
-    pub fn is_guided(&self) -> bool {
-        let Options { expected_tickets, sample_barcode, states, categories, leave_out, sheet, header_line, .. } =
-            &self.options;
-        let has_meanings = !(states.is_empty() && categories.is_empty() && leave_out.is_empty());
-        expected_tickets.is_some()
-            || sample_barcode.is_some()
-            || has_meanings
-            || sheet.is_some()
-            || header_line.is_some()
-    }
-
     /// Returns the identity of the file, whether it was picked or pasted. One that is read with its dates has another,
     /// because undoing it reaches all dates, and otherwise only the one that the request names.
     pub fn file(&self, has_dates: bool) -> ImportFile {

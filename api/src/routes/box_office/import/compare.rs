@@ -4,17 +4,18 @@ use std::collections::{HashMap, HashSet};
 
 use holdfast_intake::ParseError;
 use holdfast_intake::file::report::Wrong;
-use holdfast_intake::sales::{DateSales, House, HouseCategory, Known, Matched, Matching, Sale, Stored};
-use holdfast_ledger::command::{ImportStock, LateBarcode};
-use holdfast_ledger::entities::{Holding, ImportFile, ImportKey, Show};
+use holdfast_intake::sales::{DateSales, Doubt, House, Known, Matched, Matching, PlaceColumn, Sale, Stored};
+use holdfast_ledger::command::{ImportStock, LateBarcode, LatePrice};
+use holdfast_ledger::entities::{Holding, ImportKey, Show, TicketDetails};
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
-use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::is_raised;
 use holdfast_raft::node::Consistency;
 
-use super::places::Places;
+use super::doubles;
 use super::remarks::{Remark, Remarks};
+use super::stock::Stock;
 use crate::app::{App, Ledger};
 use crate::wire::error::ApiError;
 
@@ -40,18 +41,34 @@ pub struct Changes {
     pub voided: HashMap<TicketId, ImportKey>,
     pub known: usize,
     pub barcodes: Vec<LateBarcode>,
+    pub prices: Vec<LatePrice>,
+    /// Those of the new and known tickets that are add-ons.
+    pub add_ons: usize,
     /// The number of orders with a valid ticket, and the sum of those tickets' prices.
     pub orders: usize,
     pub paid_minor: u64,
     /// The number of free places once the changes are made.
     pub free_after: usize,
-    /// The list has new tickets, and does not recognise some that the same file has created.
-    pub doubles: bool,
+    /// The imported tickets that the list has lines for.
+    pub listed: HashSet<TicketId>,
     /// The lines whose known tickets do not get their barcodes.
     pub lines_without_barcodes: Vec<u64>,
     pub remarks: Remarks,
-    pub warnings: Vec<String>,
+    pub doubts: Vec<Doubt>,
+    pub warning: Option<String>,
     pub faults: Vec<Wrong>,
+}
+
+impl Changes {
+    /// Returns the number of valid tickets, new or known, without add-ons.
+    pub fn tickets(&self) -> usize {
+        (self.new.len() + self.known).saturating_sub(self.add_ons)
+    }
+
+    /// Returns the number of changes that are still to be made.
+    pub fn left(&self) -> usize {
+        self.new.len() + self.voided.len() + self.barcodes.len() + self.prices.len()
+    }
 }
 
 /// A ticket of the list, with what the ledger has for it.
@@ -61,56 +78,35 @@ struct Compared {
     place: Result<ImportStock, ParseError>,
     known: Option<Known>,
     seat: Option<NamedSeat>,
-    /// Its known ticket has another price, or another email address.
-    corrected: [bool; 2],
+    corrected: Corrected,
 }
 
-/// The holding of the seat that a line names, and the seat's category unless that is kept back.
-type NamedSeat = (Holding, Option<CategoryId>);
-
-/// The places of a date, and how many of each category are free.
-struct Stock {
-    house: House,
-    free: Places,
+/// How a line differs from its known ticket.
+#[derive(Clone, Copy, Default)]
+struct Corrected {
+    has_other_price: bool,
+    /// The ticket has no price, and can get the line's.
+    gets_price: bool,
+    has_other_email: bool,
 }
 
-impl Stock {
-    async fn read(app: &App, id: ShowId, show: &Show) -> Result<Stock, ApiError> {
-        let categories = app.read(Consistency::Stale, |state| query::categories(state, show)).await?.value;
-        let free = Places::new(show, &categories);
-        let described = categories.into_iter().map(|(id, category)| HouseCategory {
-            id,
-            is_standing: category.capacity().is_some(),
-            name: category.name,
-            prices: category.prices.into_iter().map(|price| price.name).collect(),
-        });
-        let (mut house, mut after) = (House::new(described.collect()), None);
-        loop {
-            let read = |state: &Ledger| query::segments(state, id, None, after.as_ref(), PAGE_ROWS_MAX);
-            let page = app.read(Consistency::Stale, read).await?.value;
-            for view in &page.rows {
-                for (label, ticket) in &view.seats.seats {
-                    house.add_seat([&view.seats.section, &view.seats.row, label], *ticket, view.segment.category);
-                }
-            }
-            after = page.next;
-            if after.is_none() {
-                return Ok(Stock { house, free });
-            }
-            tokio::task::yield_now().await;
-        }
-    }
+/// The seat that a line names.
+struct NamedSeat {
+    holding: Holding,
+    /// `None` if it is kept back.
+    category: Option<CategoryId>,
+    /// As the plan has it: `Stalls, row A, seat 1`.
+    name: String,
 }
 
 fn stored(state: &Ledger, show: ShowId, key: ImportKey) -> Result<Option<(ImportKey, Stored)>, StoreError> {
     let Some(ticket) = query::imported_ticket(state, show, key)? else { return Ok(None) };
-    let has_barcode = query::barcode_of(state, ticket.code)?.is_some();
-    Ok(Some((key, Stored { ticket, has_barcode, buyer: query::imported_buyer(state, ticket.code.order)? })))
+    Ok(Some((key, doubles::stored(state, ticket)?)))
 }
 
 impl Compared {
     fn new(Matched { sale, key, place, known, .. }: Matched) -> Compared {
-        Compared { sale, key, place, known, seat: None, corrected: [false; 2] }
+        Compared { sale, key, place, known, seat: None, corrected: Corrected::default() }
     }
 
     /// Returns the seat that the line names, unless its ticket was imported for that one.
@@ -120,54 +116,67 @@ impl Compared {
             && let Some(ticket) = query::ticket(state, id)?
         {
             let category = ticket.allocation.filter(|_| !ticket.withdrawn).map(|it| it.category);
-            return Ok(Some((ticket.holding, category)));
+            let TicketDetails { section, row, seat, .. } = ticket.details;
+            let parts = [section, row.map(|it| format!("row {it}")), seat.map(|it| format!("seat {it}"))];
+            let name = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
+            return Ok(Some(NamedSeat { holding: ticket.holding, category, name }));
         }
         Ok(None)
     }
 
-    fn read_corrected(&self, state: &Ledger) -> Result<[bool; 2], StoreError> {
-        let Some(code) = self.known.as_ref().map(|known| known.ticket.code) else { return Ok([false; 2]) };
-        let Some(order) = query::order(state, code.order)? else { return Ok([false; 2]) };
+    fn read_corrected(&self, state: &Ledger) -> Result<Corrected, StoreError> {
+        let Some(known) = self.known.as_ref().map(|known| known.ticket) else { return Ok(Corrected::default()) };
+        let code = known.code;
+        let Some(order) = query::order(state, code.order)? else { return Ok(Corrected::default()) };
         let price_minor = order.first_line_of(code.ticket).map(|at| order.lines[at].price_minor);
         let email = query::imported_buyer(state, code.order)?.email;
         let has_other_email =
             !email.is_empty() && self.sale.email.as_ref().is_some_and(|new| new.to_lowercase() != email.to_lowercase());
-        Ok([price_minor != Some(self.sale.price_minor), has_other_email])
+        let has_other_price = price_minor != Some(self.sale.price_minor);
+        let gets_price = has_other_price && is_raised(state.meta().version) && query::lacks_price(state, known)?;
+        Ok(Corrected { has_other_price, gets_price, has_other_email })
     }
 
     fn wrong(&self, code: &str, message: impl Into<String>) -> Wrong {
         Wrong { line: self.sale.line, field: String::new(), code: code.into(), message: message.into() }
     }
 
-    /// `Stalls, row A, seat 1`
-    fn seat_name(&self) -> String {
-        let Sale { section, row, seat, .. } = &self.sale;
-        let parts =
-            [section.clone(), row.as_ref().map(|it| format!("row {it}")), seat.as_ref().map(|it| format!("seat {it}"))];
-        parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+    fn seat_name(&self) -> &str {
+        self.seat.as_ref().map_or("", |seat| &seat.name)
     }
 }
 
-/// Compares the tickets of a list for one date with the ledger.
+/// Compares the tickets of a list for one date with the ledger. The first date on which a new ticket lacks its seat
+/// takes the `place_columns`.
 pub async fn compare(
     app: &App,
     (id, show): (ShowId, &Show),
     sales: DateSales,
-    file: ImportFile,
+    place_columns: &mut Vec<PlaceColumn>,
 ) -> Result<Changes, ApiError> {
-    let (stock, assigns_seats) = (Stock::read(app, id, show).await?, sales.assigns_seats);
+    let assigns_seats = sales.assigns_seats;
+    let stock = Stock::read(app, (id, show), &sales, !place_columns.is_empty()).await?;
     let identify = move || {
         let matching = Matching::new(id, &stock.house, sales);
         (stock, matching.keys(), matching)
     };
-    let (mut stock, keys, matching) = app.file_workers.run(show.organiser, identify).await?;
+    let (stock, keys, mut matching) = app.file_workers.run(show.organiser, identify).await?;
     let mut found = HashMap::new();
     for some in keys.chunks(READ_TICKETS) {
         let read = |state: &Ledger| some.iter().map(|key| stored(state, id, *key)).collect::<Result<Vec<_>, _>>();
         found.extend(app.read(Consistency::Stale, read).await?.value.into_iter().flatten());
         tokio::task::yield_now().await;
     }
-    let (tickets, warnings) = app.file_workers.run(show.organiser, move || matching.finish(&found)).await?;
+    let (mut doubts, mut columns) = (std::mem::take(&mut matching.doubts), std::mem::take(place_columns));
+    let finish = move || {
+        let (tickets, warning) = matching.finish(&found);
+        if !columns.is_empty() && tickets.iter().any(|it| it.known.is_none() && stock.house.lacks_seat(&it.sale)) {
+            doubts.extend(stock.house.seat_doubt(&std::mem::take(&mut columns)));
+        }
+        (tickets, warning, stock, doubts, columns)
+    };
+    let (tickets, warning, mut stock, doubts, columns) = app.file_workers.run(show.organiser, finish).await?;
+    *place_columns = columns;
     let mut tickets: Vec<Compared> = tickets.into_iter().map(Compared::new).collect();
     for some in tickets.chunks_mut(READ_TICKETS) {
         let read = |state: &Ledger| {
@@ -178,9 +187,9 @@ pub async fn compare(
         some.iter_mut().zip(facts).for_each(|(ticket, facts)| (ticket.seat, ticket.corrected) = facts);
         tokio::task::yield_now().await;
     }
-    let doubles = would_double(app, id, file, &tickets).await?;
-    let mut changes = Changes { warnings, doubles, ..sums(&tickets) };
-    let new = sort_out(&mut changes, tickets);
+    let listed = tickets.iter().filter_map(|it| Some(it.known.as_ref()?.ticket.code.ticket)).collect();
+    let mut changes = Changes { warning, doubts, listed, ..sums(&tickets) };
+    let new = sort_out(&mut changes, tickets, &stock.house);
     let voided: Vec<TicketId> = changes.voided.keys().copied().collect();
     for some in voided.chunks(READ_TICKETS) {
         let read = |state: &Ledger| some.iter().map(|id| query::ticket(state, *id)).collect::<Result<Vec<_>, _>>();
@@ -191,22 +200,6 @@ pub async fn compare(
     }
     give_places(&mut changes, new, stock, assigns_seats);
     Ok(changes)
-}
-
-/// Returns whether a list has new tickets, and lacks unused ones of its own file. Another reading changes most keys, so
-/// one page of them shows it.
-async fn would_double(app: &App, show: ShowId, file: ImportFile, tickets: &[Compared]) -> Result<bool, ApiError> {
-    if !tickets.iter().any(|ticket| ticket.known.is_none() && ticket.sale.is_valid()) {
-        return Ok(false);
-    }
-    let read = |state: &Ledger| query::tickets_of_file(state, show, file, None, PAGE_ROWS_MAX);
-    let earlier = app.read(Consistency::Stale, read).await?.value.rows;
-    let mut unknown: HashSet<TicketId> =
-        earlier.iter().filter(|it| it.used.is_none()).map(|it| it.code.ticket).collect();
-    for known in tickets.iter().filter_map(|ticket| ticket.known.as_ref()) {
-        unknown.remove(&known.ticket.code.ticket);
-    }
-    Ok(!unknown.is_empty())
 }
 
 /// Adds up the valid tickets of the list.
@@ -222,11 +215,14 @@ fn sums(tickets: &[Compared]) -> Changes {
 }
 
 /// Counts the known tickets and finds the cancelled ones. Returns the new ones.
-fn sort_out(changes: &mut Changes, tickets: Vec<Compared>) -> Vec<Compared> {
+fn sort_out(changes: &mut Changes, tickets: Vec<Compared>, house: &House) -> Vec<Compared> {
     let (mut new, mut lines) = (Vec::new(), HashMap::new());
     for ticket in tickets {
         let (sale, earlier) = (&ticket.sale, lines.get(&ticket.key).copied());
         lines.entry(ticket.key).or_insert(sale.line);
+        let is_add_on =
+            matches!(ticket.place, Ok(ImportStock::Category(id)) if house.category(id).is_some_and(|it| it.is_add_on));
+        changes.add_ons += usize::from(is_add_on && sale.is_valid() && earlier.is_none());
         match (earlier, &ticket.known) {
             // The valid line of a ticket that was cancelled and sold again counts.
             (Some(_), _) if !sale.is_valid() => {}
@@ -254,7 +250,8 @@ fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known) {
     if sale.is_cancelled {
         return changes.voided.extend(held.map(|held| (held, known.key)));
     }
-    let is_moved = ticket.seat.is_some_and(|(holding, _)| holding != Holding::Sold { order: known.ticket.code.order });
+    let is_moved =
+        ticket.seat.as_ref().is_some_and(|seat| seat.holding != Holding::Sold { order: known.ticket.code.order });
     if is_moved && !known.is_reread {
         let message =
             format!("Its barcode was imported for another seat. Exchange that ticket for {}", ticket.seat_name());
@@ -264,8 +261,11 @@ fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known) {
     changes.remarks.add_if(held.is_none(), Remark::Refunded, sale.line);
     changes.remarks.add_if(is_moved && held.is_some(), Remark::KeepsSeat, sale.line);
     let is_same_buyer = held.is_some() && known.other_buyer.is_none();
-    let [has_other_price, has_other_email] = ticket.corrected;
-    changes.remarks.add_if(is_same_buyer && has_other_price, Remark::OtherPrice, sale.line);
+    let Corrected { has_other_price, gets_price, has_other_email } = ticket.corrected;
+    changes
+        .prices
+        .extend((is_same_buyer && gets_price).then_some(LatePrice { known: known.key, price_minor: sale.price_minor }));
+    changes.remarks.add_if(is_same_buyer && has_other_price && !gets_price, Remark::OtherPrice, sale.line);
     changes.remarks.add_if(is_same_buyer && has_other_email, Remark::OtherEmail, sale.line);
     if known.gets_barcode {
         changes.barcodes.push(LateBarcode { known: known.key, barcode: ticket.key });
@@ -308,7 +308,7 @@ fn take_seat(
     if let Some(line) = lines.insert(id, ticket.sale.line) {
         return Err(ticket.wrong("seat_twice", format!("“{name}” is also on line {line}")));
     }
-    match ticket.seat {
+    match ticket.seat.as_ref().map(|seat| (seat.holding, seat.category)) {
         Some((Holding::Sold { .. }, _)) if !voided.contains_key(&id) => {
             Err(ticket.wrong("seat_taken", format!("“{name}” is sold here already")))
         }
@@ -319,7 +319,7 @@ fn take_seat(
             if let Some((_, Some(category))) = seat {
                 stock.free.take(category);
             }
-            Ok((name, false))
+            Ok((name.to_string(), false))
         }
     }
 }
@@ -340,5 +340,5 @@ fn take_of_category(
     if !stock.free.take(id) {
         return Err(ticket.wrong("category_full", format!("“{name}” has no free place left for this line")));
     }
-    Ok((name.to_string(), is_seated))
+    Ok((if is_seated { format!("{name}, the best free seat") } else { name.to_string() }, is_seated))
 }

@@ -40,10 +40,19 @@ pub async fn read_run(app: &App, id: ShowId, show: Show) -> Result<(Vec<(ShowId,
         }
     }
     dates.sort_by_key(|(_, date)| date.details.starts_ms);
+    let categories = app.read(Consistency::Stale, |state| query::categories(state, &show)).await?.value;
+    let add_ons = categories.iter().filter(|(_, category)| category.is_add_on());
+    let date = |(id, date): &(ShowId, Show)| Date {
+        id: id.to_string(),
+        starts_ms: date.details.starts_ms,
+        zone: zone_of(date),
+    };
     let run = Run {
+        dearest_minor: categories.iter().map(|(_, category)| category.price_minor).max().unwrap_or_default(),
+        add_ons: add_ons.map(|(_, category)| category.name.clone()).collect(),
         name: show.details.name,
         currency: show.currency,
-        dates: dates.iter().map(|(_, date)| Date { starts_ms: date.details.starts_ms, zone: zone_of(date) }).collect(),
+        dates: dates.iter().map(date).collect(),
         own: dates.iter().position(|(other, _)| *other == id).unwrap_or_default(),
     };
     Ok((dates, run, index))
@@ -72,6 +81,7 @@ pub fn unchanged(id: ShowId, show: &Show) -> ImportedDate {
         cancelled: 0,
         total: Price::new(0, show.currency),
         barcodes: 0,
+        prices: 0,
         sums: None,
     }
 }

@@ -7,17 +7,20 @@ mod batches;
 mod body;
 mod compare;
 mod dates;
+mod doubles;
+mod doubts;
 pub mod earlier;
 mod places;
 mod proof;
 mod remarks;
+mod stock;
 mod undo;
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_intake::file::columns::Column;
-use holdfast_intake::sales::{DateSales, Field, Run};
+use holdfast_intake::sales::{DateSales, Doubt, Field, Run, Topic};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Permission, Show, ShowStatus};
 use holdfast_ledger::id::ShowId;
@@ -35,7 +38,7 @@ use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, address_quota, precondition};
-use crate::model::imports::{ImportProgress, ImportSums, ImportedDate, ImportedLine};
+use crate::model::imports::{ImportDoubt, ImportProgress, ImportSums, ImportedDate, ImportedLine};
 use crate::routes::shows::plan::faults;
 use crate::routes::shows::plan::source::PLAN_BODY_BYTES_MAX;
 use crate::wire::error::ApiError;
@@ -49,10 +52,10 @@ const STEP_TICKETS: usize = 10_000;
 const COMPARED_PER_ROW: usize = 100;
 /// The number of tickets that a preview lists.
 const SAMPLE_TICKETS: usize = 10;
+/// The most doubts in a response.
+const DOUBTS_MAX: usize = 50;
 const KEEPS_BARCODE: &str = "This ticket was imported before without this barcode, so printed tickets will not admit until \
     you undo that import";
-const DOUBLES: &str = "This file was imported before and read in another way, so its tickets would be here twice. Undo that \
-    import first, or choose the same columns";
 
 /// Other parameters are rejected, because a misspelt `check` would issue the tickets.
 #[derive(Deserialize, IntoParams)]
@@ -67,7 +70,7 @@ pub struct ImportQuery {
 /// of its production that the list names. Their barcodes admit at the door. A repeated file adds only what is new, and
 /// voids what it has cancelled. A file with an error changes nothing. One request handles up to 10,000 tickets: repeat it
 /// while `left` is above 0. With `undo`, it takes the file's tickets back in the same way. With `expectedTickets` or
-/// `sampleBarcode`, it imports nothing unless they fit. For the show's staff.
+/// `sampleBarcode`, it imports nothing unless they fit. Nor does it while a doubt is unanswered. For the show's staff.
 #[utoipa::path(
     post, path = "/api/shows/{id}/issue/file", tag = "box office", security(("session" = [])),
     params(ImportQuery, IfMatchParam), request_body = ImportBody,
@@ -127,14 +130,16 @@ async fn plan(
 ) -> Result<(ImportProgress, Vec<Batch>), ApiError> {
     let user = Some(caller.signed_in.user);
     let (notify, assigns_seats, source) = (request.notify, request.assigns_seats, request.source.clone());
-    let (is_guided, expected) = (request.is_guided(), request.options.expected_tickets);
-    request.options.may_be_imported = dates::have_sales(app, dates).await?;
+    let may_be_imported = dates::have_sales(app, dates).await?;
+    request.options.may_be_imported = may_be_imported;
+    let (expected, confirmed) = (request.options.expected_tickets, request.options.confirmed.clone());
+    let barcode = request.options.sample_barcode.clone();
     let read = move || {
         let list = request.read(&run)?;
-        let has_dates = list.columns.iter().any(|(field, _)| *field == Field::Shared(Column::StartsAt));
-        Ok::<_, ApiError>((list, request.file(has_dates)))
+        let has_dates = list.columns.iter().any(|(field, _)| field.is(Field::Shared(Column::StartsAt)));
+        Ok::<_, ApiError>((list, [has_dates, !has_dates].map(|has_dates| request.file(has_dates))))
     };
-    let (mut list, file) = app.file_workers.run(user, read).await??;
+    let (mut list, files) = app.file_workers.run(user, read).await??;
 
     let (compared, is_other_sheet) = (list.sales.len(), list.is_other_sheet);
     let none = |_| DateSales { is_other_sheet, source: source.clone(), assigns_seats, ..DateSales::default() };
@@ -148,34 +153,50 @@ async fn plan(
     let mut all = Vec::new();
     let is_named = |date: &DateSales| !date.sales.is_empty() || (is_other_sheet && !date.other_reading.is_empty());
     for ((id, show), sales) in dates.iter().zip(by_date).filter(|(_, date)| is_named(date)) {
-        let mut changes = compare(app, (*id, show), sales, file).await?;
+        let mut changes = compare(app, (*id, show), sales, &mut list.place_columns).await?;
+        list.doubts.append(&mut changes.doubts);
         list.faults.append(&mut changes.faults);
         all.push((*id, show, changes));
     }
     limited.bulk_rows(app, caller, compared / COMPARED_PER_ROW).await?;
     list.faults.sort_by_key(|fault| fault.line);
-    let tickets = list.faults.is_empty().then(|| all.iter().map(|(.., it)| it.new.len() + it.known).sum());
+    let add_ons: usize = all.iter().map(|(.., changes)| changes.add_ons).sum();
+    let tickets = list.faults.is_empty().then(|| all.iter().map(|(.., changes)| changes.tickets()).sum());
     let admits = |line: &u64| all.iter().all(|(.., changes)| !changes.lines_without_barcodes.contains(line));
     let sample = list.sample.map(|found| Some(found?).filter(admits).ok_or_else(|| KEEPS_BARCODE.to_string()));
-    let proof = proof::of(tickets, expected, list.explanations, sample);
-    faults::check(&list.faults, list.unread.as_deref()).map_err(|error| match &proof {
-        Some(proof) => error.member("proof", proof),
-        None => error,
-    })?;
-    if all.iter().any(|(.., changes)| changes.doubles) {
-        if is_guided {
-            return Err(ApiError::conflict("imported_differently", DOUBLES));
+    let proof = proof::of((tickets, add_ons), expected, list.explanations, sample);
+    if may_be_imported && list.faults.is_empty() && !confirmed.contains(&Topic::New) {
+        let doubles = doubles::doubt(app, &all, files).await?;
+        list.doubts.splice(..0, doubles);
+    }
+    // Each date can have the same doubt. The expected number settles those about it, also if it differs.
+    let (mut open, is_idle) =
+        (Vec::<Doubt>::new(), list.faults.is_empty() && all.iter().all(|(.., it)| it.left() == 0));
+    for doubt in list.doubts.into_iter().filter(|doubt| !confirmed.contains(&doubt.topic)).take(DOUBTS_MAX) {
+        if !list.warnings.contains(&doubt.text) {
+            list.warnings.push(doubt.text.clone());
+            let is_settled = is_idle || (doubt.topic == Topic::Count && expected.is_some());
+            open.extend((!is_settled).then_some(doubt));
         }
-        list.warnings.insert(0, DOUBLES.into());
     }
-    if let Some(proof) = &proof {
-        proof::check(proof).or_else(|error| if is_check { Ok(()) } else { Err(error) })?;
-        list.warnings.splice(..0, proof.errors().cloned());
+    let doubts: Vec<ImportDoubt> = open.iter().map(doubts::view).collect();
+    let explained = |error: ApiError| {
+        let error = if doubts.is_empty() { error } else { error.member("doubts", &doubts) };
+        proof.iter().fold(error, |error, proof| error.member("proof", proof))
+    };
+    faults::check(&list.faults, list.unread.as_deref()).map_err(explained)?;
+    if !is_check {
+        proof.as_ref().map_or(Ok(()), proof::check).and_then(|()| doubts::check(&open)).map_err(explained)?;
     }
+    list.warnings.splice(..0, proof.iter().flat_map(|proof| proof.errors()).cloned());
     check_dates(app, caller, &all, notify).await?;
 
     let columns = list.columns.into_iter().map(|(field, header)| (field.name().to_string(), header)).collect();
-    let progress = ImportProgress { columns, proof, ..describe(&all, list.notes, list.warnings, is_check) };
+    let mut progress = ImportProgress { columns, proof, doubts, ..describe(&all, list.notes, list.warnings) };
+    if is_check {
+        (progress.sample, progress.scanned) = samples(&all, barcode.as_deref());
+    }
+    let [file, _] = files;
     let changes: Vec<_> = all.into_iter().filter(|_| !is_check).map(|(id, _, changes)| (id, changes)).collect();
     let commands =
         move || changes.into_iter().flat_map(|(id, changes)| batches::of(id, changes, notify, file)).collect();
@@ -199,15 +220,17 @@ async fn check_dates(app: &App, caller: &Caller, all: &DateChanges<'_>, notify: 
     }
 }
 
-fn describe(all: &DateChanges<'_>, notes: Vec<String>, mut warnings: Vec<String>, is_check: bool) -> ImportProgress {
+fn describe(all: &DateChanges<'_>, notes: Vec<String>, mut warnings: Vec<String>) -> ImportProgress {
     let date = |(id, show, changes): &(ShowId, &Show, Changes)| ImportedDate {
         new: changes.new.len(),
         known: changes.known,
         cancelled: changes.voided.len(),
         total: Price::new(changes.new.iter().map(|ticket| ticket.sale.price_minor).sum(), show.currency),
         barcodes: changes.barcodes.len(),
+        prices: changes.prices.len(),
         sums: Some(ImportSums {
-            tickets: changes.new.len() + changes.known,
+            tickets: changes.tickets(),
+            add_ons: changes.add_ons,
             orders: changes.orders,
             paid: Price::new(changes.paid_minor, show.currency),
             free_after: changes.free_after,
@@ -217,29 +240,37 @@ fn describe(all: &DateChanges<'_>, notes: Vec<String>, mut warnings: Vec<String>
     let dates: Vec<ImportedDate> = all.iter().map(date).collect();
     let mut remarks = Remarks::default();
     all.iter().for_each(|(.., changes)| remarks.merge(&changes.remarks));
-    // Those of the first date that has some stand for the others.
-    warnings.extend(all.iter().map(|(.., it)| it.warnings.clone()).find(|some| !some.is_empty()).unwrap_or_default());
+    // That of the first date that has one stands for the others.
+    warnings.extend(all.iter().find_map(|(.., changes)| changes.warning.clone()));
     warnings.extend(remarks.warnings());
-    let new = all.iter().flat_map(|(_, show, changes)| changes.new.iter().map(|ticket| (ticket, show.currency)));
-    let mut new: Vec<_> = new.filter(|_| is_check).collect();
-    new.sort_by_key(|(ticket, _)| ticket.sale.line);
-    let sample = new.into_iter().take(SAMPLE_TICKETS).map(|(NewTicket { sale, place, .. }, currency)| ImportedLine {
+    ImportProgress {
+        known: dates.iter().map(|date| date.known).sum(),
+        left: all.iter().map(|(.., changes)| changes.left()).sum(),
+        dates,
+        notes: warnings.iter().cloned().chain(remarks.notes()).chain(notes).collect(),
+        warnings,
+        ..ImportProgress::default()
+    }
+}
+
+/// Returns the first new tickets as they would be stored, and the one with a barcode.
+fn samples(all: &DateChanges<'_>, barcode: Option<&str>) -> (Vec<ImportedLine>, Option<ImportedLine>) {
+    let mut new: Vec<(&NewTicket, ShowId, &Show)> = Vec::new();
+    for (id, show, changes) in all {
+        new.extend(changes.new.iter().map(|ticket| (ticket, *id, *show)));
+    }
+    new.sort_by_key(|(ticket, ..)| ticket.sale.line);
+    let line = |(NewTicket { sale, place, .. }, id, show): &(&NewTicket, ShowId, &Show)| ImportedLine {
         line: sale.line,
         order: sale.order.clone().unwrap_or_default(),
         barcode: sale.barcode.clone().unwrap_or_default(),
         name: sale.name.clone(),
+        starts: dates::unchanged(*id, show).starts,
         place: place.clone(),
-        price: Price::new(sale.price_minor, currency),
-    });
-    ImportProgress {
-        known: dates.iter().map(|date| date.known).sum(),
-        left: dates.iter().map(|date| date.new + date.cancelled + date.barcodes).sum(),
-        dates,
-        notes: warnings.iter().cloned().chain(remarks.notes()).chain(notes).collect(),
-        warnings,
-        sample: sample.collect(),
-        ..ImportProgress::default()
-    }
+        price: Price::new(sale.price_minor, show.currency),
+    };
+    let scanned = new.iter().find(|(ticket, ..)| barcode.is_some() && ticket.sale.barcode.as_deref() == barcode);
+    (new.iter().take(SAMPLE_TICKETS).map(line).collect(), scanned.map(line))
 }
 
 /// Proposes the commands one after the other, and returns the log index of the last one.

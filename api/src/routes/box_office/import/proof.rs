@@ -9,19 +9,23 @@ use crate::wire::error::{ApiError, FieldError};
 /// The most columns that a message names.
 const NAMED_MAX: usize = 12;
 
-fn proposal(Proposal { text, columns, states, leave_out, left_out_lines, .. }: Proposal) -> ImportProposal {
+pub fn proposal(
+    Proposal { text, columns, states, leave_out, left_out_lines, is_in_cents, confirmed, .. }: Proposal,
+) -> ImportProposal {
     ImportProposal {
         text,
         columns: columns.into_iter().map(|(field, header)| (field.name().to_string(), header)).collect(),
         states: states.into_iter().map(|(word, status)| (word, status.name().to_string())).collect(),
         leave_out: leave_out.into_iter().collect(),
         leave_out_lines: left_out_lines,
+        cents: is_in_cents.then_some(true),
+        confirm: confirmed.into_iter().map(|topic| topic.name().to_string()).collect(),
     }
 }
 
 /// `tickets` is `None` for a list with faults. Returns `None` if the request has stated neither fact.
 pub fn of(
-    tickets: Option<usize>,
+    (tickets, add_ons): (Option<usize>, usize),
     expected: Option<usize>,
     Explanations { proposals, columns }: Explanations,
     sample: Option<Result<u64, String>>,
@@ -29,16 +33,17 @@ pub fn of(
     if expected.is_none() && sample.is_none() {
         return None;
     }
-    let count_error = tickets.zip(expected).filter(|(found, expected)| found != expected).map(|(found, expected)| {
+    let fits = tickets.zip(expected).is_some_and(|(found, expected)| [found, found + add_ons].contains(&expected));
+    let count_error = tickets.zip(expected).filter(|_| !fits).map(|(found, expected)| {
         let columns = columns[..columns.len().min(NAMED_MAX)].join("”, “");
         let hint = if columns.is_empty() { columns } else { format!(". These unread columns could explain that: “{columns}”") };
         format!("The number of valid tickets is {found} as the file is read here, and {expected} in your former system{hint}")
     });
-    let proposals = proposals.into_iter().filter(|_| tickets != expected).map(proposal).collect();
+    let proposals = proposals.into_iter().filter(|_| !fits).map(proposal).collect();
     // The barcode may be on a line with a fault.
     let sample = sample.filter(|sample| tickets.is_some() || sample.is_ok());
     let (barcode_line, barcode_error) = (sample.clone().and_then(Result::ok), sample.and_then(Result::err));
-    Some(ImportProof { tickets, count_error, proposals, barcode_line, barcode_error })
+    Some(ImportProof { tickets, add_ons, count_error, proposals, barcode_line, barcode_error })
 }
 
 /// Returns 400 unless both facts fit.
@@ -47,5 +52,5 @@ pub fn check(proof: &ImportProof) -> Result<(), ApiError> {
     let barcode =
         proof.barcode_error.clone().map(|message| FieldError::on("sampleBarcode", "barcode_differs", message));
     let errors: Vec<FieldError> = count.into_iter().chain(barcode).collect();
-    if errors.is_empty() { Ok(()) } else { Err(ApiError::new(StatusCode::BAD_REQUEST, errors).member("proof", proof)) }
+    if errors.is_empty() { Ok(()) } else { Err(ApiError::new(StatusCode::BAD_REQUEST, errors)) }
 }

@@ -140,6 +140,7 @@ fn sums(show: &Show, categories: &[(CategoryId, Category)], voids: &[Void]) -> I
     voids.iter().filter_map(|void| void.on_sale_in).for_each(|category| places.release(category));
     let orders: HashSet<_> = voids.iter().map(|void| void.number.as_deref().ok_or(void.order)).collect();
     ImportSums {
+        add_ons: 0,
         tickets: voids.len(),
         orders: orders.len(),
         paid: Price::new(voids.iter().map(|void| void.price_minor).sum(), show.currency),

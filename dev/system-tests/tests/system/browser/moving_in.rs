@@ -142,7 +142,8 @@ async fn a_half_sold_run_moves_in_sells_out_and_admits_old_and_new_codes() {
 async fn a_list_in_an_unknown_language_is_imported_undone_and_repeated_on_the_right_date() {
     let (shop, dir) = (Storefront::open(1).await, TestDir::new());
     let ((ids, _), file) = (shop.half_sold_run().await, dir.path().join("sales.csv"));
-    let list = "Nimi,Rivi,Paikka,Koodi,Tila\nAda,A,1,AB1001,maksettu\nBo,A,2,AB1002,maksettu\nCy,A,3,AB1003,peruttu\n";
+    let list = "Nimi,Rivi,Paikka,Koodi,Tila,Hinta\nAda,A,1,AB1001,maksettu,28.50\nBo,A,2,AB1002,maksettu,19.50\n\
+        Cy,A,3,AB1003,peruttu,28.50\n";
     std::fs::write(&file, list).expect("a file");
     let browser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
     let sold = async |id: &str| shop.as_seller(ApiRequest::get(format!("/api/shows/{id}"))).await["sold"].clone();
@@ -158,6 +159,10 @@ async fn a_list_in_an_unknown_language_is_imported_undone_and_repeated_on_the_ri
         taps.tap("#import-answer", "Lines with “peruttu” under “Tila” give no ticket").await;
         assert_accessible(&browser).await;
         taps.tap("#proposals button", "as in your former system").await;
+        assert!(!browser.has("#import-confirm").await, "the prices are questioned");
+        taps.tap("#answers-price button", "Does the real ticket say the same?").await;
+        let ticket = browser.run("return document.querySelector('#compared tbody').textContent").await.to_string();
+        assert!(["Bo", "Stalls, row A, seat 2", "£19.50"].iter().all(|part| ticket.contains(part)), "{ticket}");
         assert_accessible(&browser).await;
         taps.tap("#import-confirm", "that are here now: 2").await;
     };

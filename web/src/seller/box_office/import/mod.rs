@@ -1,5 +1,5 @@
 //! The import of tickets that were sold elsewhere, and its undoing. The preview changes nothing, and asks for the
-//! number of tickets and one barcode. Once it is confirmed, each form does one step and returns the form for the next,
+//! number of tickets, one barcode, and an answer to each doubt. Once it is confirmed, each form does one step and returns the form for the next,
 //! which the script sends by itself.
 
 mod reading;
@@ -7,16 +7,20 @@ mod reading;
 use askama::Template;
 use axum::extract::{Path, State};
 use axum::response::Response;
-use holdfast_api::model::imports::{EarlierImport, ImportProgress, ImportProof, ImportProposal};
+use holdfast_api::model::imports::{
+    EarlierImport, ImportDoubt, ImportProgress, ImportProof, ImportProposal, ImportedLine,
+};
+use holdfast_intake::sales::Topic;
 use holdfast_ledger::entities::Permission;
 use http::StatusCode;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
-use self::reading::{ImportForm, Reading, barcode_answer};
+use self::reading::{ImportForm, Names, Reading, barcode_answer};
 use super::shows::read_show;
 use crate::client::error::PageError;
 use crate::seller::import::off_thread;
+use crate::seller::selling::all_dates::other_dates;
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{FILE, FormState};
@@ -42,6 +46,8 @@ struct ImportPage {
     earlier: Vec<EarlierImport>,
     reading: Reading,
     proof: ImportProof,
+    /// The doubts that the two questions do not answer.
+    doubts: Vec<ImportDoubt>,
     faults: Vec<String>,
     preview: Option<ImportProgress>,
     /// The result of the last step of a confirmed import.
@@ -63,6 +69,7 @@ impl ImportPage {
             earlier: Vec::new(),
             reading: Reading::default(),
             proof: ImportProof::default(),
+            doubts: Vec::new(),
             faults: Vec::new(),
             preview: None,
             step: None,
@@ -119,7 +126,7 @@ impl ImportPage {
 
     /// Returns whether the page offers to import.
     fn may_confirm(&self) -> bool {
-        self.is_answered() && self.preview.as_ref().is_some_and(|preview| preview.left > 0)
+        self.is_answered() && self.doubts.is_empty() && self.preview.as_ref().is_some_and(|preview| preview.left > 0)
     }
 
     fn fits(&self) -> bool {
@@ -129,7 +136,19 @@ impl ImportPage {
     /// Returns the preview's warnings, without those that the page shows beside its questions.
     fn warnings(&self) -> Vec<&String> {
         let all = self.preview.iter().flat_map(|preview| &preview.warnings);
-        all.filter(|warning| self.proof.errors().all(|error| error != *warning)).collect()
+        let asked = || self.proof.errors().chain(self.doubts.iter().map(|doubt| &doubt.text));
+        all.filter(|warning| asked().all(|text| text != *warning)).collect()
+    }
+
+    /// Returns the ticket that the user compares with a real one: the scanned one, or else the first new one.
+    fn compared(&self) -> Option<&ImportedLine> {
+        let preview = self.preview.as_ref().filter(|_| self.may_confirm())?;
+        preview.scanned.as_ref().or(preview.sample.first())
+    }
+
+    fn with_doubts(self, mut doubts: Vec<ImportDoubt>) -> ImportPage {
+        doubts.retain(|doubt| ![Topic::Count.name(), Topic::Barcode.name()].contains(&doubt.topic.as_str()));
+        ImportPage { doubts, ..self }
     }
 
     fn proposal_value(&self, proposal: &ImportProposal) -> String {
@@ -148,6 +167,10 @@ impl ImportPage {
             is_of_reading(name) || TEXTS.iter().chain(&FLAGS).chain(&OTHERS).chain(&own).any(|known| *known == name)
         };
         self.form.fields().iter().filter(move |(name, value)| is_carried(name) && !value.is_empty())
+    }
+
+    fn shows_words(&self) -> bool {
+        self.reading.words.iter().any(|column| column.is_needed() || !self.faults.is_empty())
     }
 
     fn has_doubts(&self) -> bool {
@@ -174,6 +197,8 @@ impl ImportPage {
         // The user has seen how both answers compare, so the import must only give what the preview has counted.
         if self.is_confirmed() {
             body["expectedTickets"] = given("counted").into();
+            let confirmed = body["confirm"].as_array().cloned().unwrap_or_default();
+            body["confirm"] = confirmed.into_iter().chain([json!(Topic::Barcode.name())]).collect();
         } else {
             body["expectedTickets"] = self.expected().into();
             body["sampleBarcode"] = given("sampleBarcode").into();
@@ -183,7 +208,8 @@ impl ImportPage {
 }
 
 fn is_of_reading(field: &str) -> bool {
-    (field.starts_with("column") && field != "columns") || field.starts_with("word") || field == "lines"
+    let is_choice = ["column", "word", "sure-"].iter().any(|kind| field.starts_with(kind));
+    (is_choice && field != "columns") || ["lines", "cents"].contains(&field)
 }
 
 /// Returns the imports that a show has tickets of. None for staff who may not import.
@@ -192,6 +218,15 @@ pub async fn earlier_imports(visit: &Visit, show: &Show) -> Vec<EarlierImport> {
         return Vec::new();
     }
     visit.api.get(format!("/api{}/imports", show.path())).uncounted().json_or_default().await
+}
+
+async fn names(visit: &Visit, show: &Show) -> Result<Names, PageError> {
+    let others = other_dates(visit, show, 0).await?;
+    let dates = [show].into_iter().chain(others.iter().filter(|date| !date.is_cancelled()));
+    Ok(Names {
+        categories: show.categories.iter().map(|it| (it.id.clone(), it.name.clone())).collect(),
+        dates: dates.map(|date| (date.id.clone(), date.starts().local.to_string())).collect(),
+    })
 }
 
 /// `GET /sell/shows/{id}/import`
@@ -209,19 +244,21 @@ pub async fn send(
 ) -> Result<Response, PageError> {
     let mut shown = ImportPage::new(&visit, &id, form.clone()).await?;
     if !shown.is_undo() {
-        let categories: Vec<_> = shown.show.categories.iter().map(|it| (it.id.clone(), it.name.clone())).collect();
+        let names = names(&visit, &shown.show).await?;
         let currency = shown.show.currency.parse().map_err(|_| PageError::ours())?;
-        shown.reading = off_thread(&pages, &visit, move || Reading::of(&form, currency, &categories)).await?;
+        shown.reading = off_thread(&pages, &visit, move || Reading::of(&form, currency, &names)).await?;
     }
     let path = format!("/api{}/issue/file?check={}", shown.show.path(), !shown.is_confirmed());
     match visit.api.post(path, shown.body()).json::<ImportProgress>().await {
         Ok(progress) if shown.is_confirmed() => ok(&ImportPage { step: Some(progress), ..shown }),
         Ok(mut progress) => {
+            let shown = shown.with_doubts(std::mem::take(&mut progress.doubts));
             ok(&ImportPage { proof: progress.proof.take().unwrap_or_default(), preview: Some(progress), ..shown })
         }
         Err(error) if matches!(error.status, StatusCode::UNAUTHORIZED | StatusCode::NOT_FOUND) => Err(error),
         Err(error) => {
             let proof = error.member_as("proof").unwrap_or_default();
+            let shown = shown.with_doubts(error.member_as("doubts").unwrap_or_default());
             let faults = error.field_errors.into_iter().map(|fault| fault.message).collect();
             page(error.status, &ImportPage { faults, proof, ..shown })
         }

@@ -7,7 +7,7 @@ use holdfast_api::model::imports::ImportProposal;
 use holdfast_intake::ParseError;
 use holdfast_intake::file::Limits;
 use holdfast_intake::file::columns::Column;
-use holdfast_intake::sales::{Field, OTHER_WORDS, Options, Status, Table};
+use holdfast_intake::sales::{Field, OTHER_WORDS, Options, Status, Table, Topic};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
@@ -19,9 +19,10 @@ use crate::ui::form::{FILE, Form};
 
 /// A posted form, in bytes: it has the largest file in base64.
 const FORM_BYTES_MAX: usize = 7 << 20;
-/// The meaning of a word whose lines give no ticket. Others are the name of a state, or the id of a category.
+/// The meaning of a word whose lines give no ticket. Others are the name of a state, or the id of a category or a date.
 const LEAVE_OUT: &str = "out";
 const CATEGORY: Field = Field::Shared(Column::Category);
+const DATE: Field = Field::Shared(Column::StartsAt);
 const EVENT: Field = Field::Shared(Column::EventName);
 
 pub type ImportForm = Form<FORM_BYTES_MAX>;
@@ -31,13 +32,35 @@ pub fn barcode_answer(form: &ImportForm) -> &str {
     if form.get("sampleBarcode").is_empty() { form.get("noBarcodes") } else { form.get("sampleBarcode") }
 }
 
-/// The id and the name of each category of the date.
-pub type Categories = [(String, String)];
+/// The id and the name of each category of the date, and of each date of its production.
+pub struct Names {
+    pub categories: Vec<(String, String)>,
+    pub dates: Vec<(String, String)>,
+}
+
+/// Something that the user has said about the whole list, and can take back.
+pub struct Statement {
+    pub field: String,
+    pub label: &'static str,
+}
+
+/// Returns the form's field for a topic that the user has confirmed.
+fn sure_field(topic: Topic) -> String {
+    format!("sure-{}", topic.name())
+}
 
 /// A column whose words each have a choice.
 pub struct WordsShown {
     pub column: String,
     pub words: Vec<WordShown>,
+    pub has_dates: bool,
+}
+
+impl WordsShown {
+    /// Returns whether the page shows it although the list has no faults. Dates that can be read need no choice.
+    pub fn is_needed(&self) -> bool {
+        !self.has_dates || self.words.iter().any(|word| !word.chosen.is_empty())
+    }
 }
 
 pub struct WordShown {
@@ -66,25 +89,29 @@ pub struct Reading {
     /// The column that is read as barcodes.
     pub barcode_column: Option<String>,
     pub has_names: bool,
+    pub statements: Vec<Statement>,
     /// The members of the API's request that say all this.
     pub members: Value,
 }
 
 /// The user's choices for the columns of a table.
+#[derive(Default)]
 struct Choices {
     fields: Vec<Option<Field>>,
     /// The unread columns whose words decide which lines count.
     filters: Vec<usize>,
-    /// By column and word.
+    /// By column and word. The dates have a number of their own, because their column can name categories too.
     meanings: BTreeMap<(usize, String), String>,
     lines: String,
+    is_in_cents: bool,
+    confirmed: Vec<Topic>,
 }
 
 impl Choices {
     fn of(form: &ImportForm, table: &Table, is_posted: bool) -> Choices {
         let (usual, lines) = (table.usual(), form.get("lines").to_string());
         if !is_posted {
-            return Choices { fields: usual, filters: Vec::new(), meanings: BTreeMap::new(), lines };
+            return Choices { fields: usual, lines, ..Choices::default() };
         }
         let meaning = |(name, value): &(String, String)| {
             let at = name.strip_prefix("word")?.split_once('-')?.0.parse().ok()?;
@@ -95,11 +122,13 @@ impl Choices {
             filters: (0..usual.len()).filter(|at| form.get(&field_of(*at)) == FILTER).collect(),
             meanings: form.fields().iter().filter_map(meaning).collect(),
             lines,
+            is_in_cents: !form.get("cents").is_empty(),
+            confirmed: Topic::all().filter(|topic| !form.get(&sure_field(*topic)).is_empty()).collect(),
         }
     }
 
     fn at(&self, field: Field) -> Option<usize> {
-        self.fields.iter().position(|other| *other == Some(field))
+        self.fields.iter().position(|other| other.is_some_and(|it| it.is(field)))
     }
 
     /// Reads a field from one column, or from none.
@@ -115,9 +144,11 @@ impl Choices {
         {
             self.set(field, table.position(header).filter(|_| !header.is_empty()));
         }
-        if let Some(at) = self.at(Field::Status) {
-            self.meanings.extend(proposal.states.into_iter().map(|(word, state)| ((at, word), state)));
+        for at in [self.at(Field::Status), self.at(Field::Cancelled)].into_iter().flatten() {
+            self.meanings.extend(proposal.states.iter().map(|(word, state)| ((at, word.clone()), state.clone())));
         }
+        self.is_in_cents |= proposal.cents == Some(true);
+        self.confirmed.extend(proposal.confirm.iter().filter_map(|name| Topic::of_name(name)));
         for (at, words) in
             proposal.leave_out.into_iter().filter_map(|(header, words)| Some((table.position(&header)?, words)))
         {
@@ -136,7 +167,8 @@ impl Choices {
 }
 
 /// Returns what a word can mean, each meaning with its label. An empty meaning applies without a choice.
-fn meanings(field: Option<Field>, header: &str, word: &str, categories: &Categories) -> Vec<(String, String)> {
+fn meanings(field: Option<Field>, header: &str, word: &str, names: &Names) -> Vec<(String, String)> {
+    let categories = &names.categories;
     let pair = |meaning: &str, label: &str| (meaning.to_string(), label.to_string());
     match field {
         Some(field @ (Field::Status | Field::Cancelled)) => {
@@ -153,13 +185,21 @@ fn meanings(field: Option<Field>, header: &str, word: &str, categories: &Categor
             let usual = named.is_none().then(|| pair("", "Not chosen"));
             usual.into_iter().chain(all).chain([pair(LEAVE_OUT, "No ticket: leave out")]).collect()
         }
+        Some(DATE) => {
+            let dates = names.dates.iter().cloned();
+            [pair("", "As it is written")]
+                .into_iter()
+                .chain(dates)
+                .chain([pair(LEAVE_OUT, "No ticket: leave out")])
+                .collect()
+        }
         _ => vec![pair("", "Import"), pair(LEAVE_OUT, "Leave out")],
     }
 }
 
 impl Reading {
     /// The API says why a file cannot be read.
-    pub fn of(form: &ImportForm, currency: Currency, categories: &Categories) -> Reading {
+    pub fn of(form: &ImportForm, currency: Currency, names: &Names) -> Reading {
         let given = |name: &str| Some(form.get(name).to_string()).filter(|value| !value.is_empty());
         let options = Options {
             // Pasted lines are Unicode already.
@@ -170,13 +210,13 @@ impl Reading {
             ..Options::default()
         };
         let table = posted_file(form).and_then(|bytes| Table::open(&bytes, currency, &options, Limits::PLAN_UPLOAD));
-        table.and_then(|table| Reading::of_table(form, &table, categories)).unwrap_or_else(|_| Reading {
+        table.and_then(|table| Reading::of_table(form, &table, names)).unwrap_or_else(|_| Reading {
             members: json!({ "sheet": options.sheet, "headerLine": options.header_line }),
             ..Reading::default()
         })
     }
 
-    fn of_table(form: &ImportForm, table: &Table, categories: &Categories) -> Result<Reading, ParseError> {
+    fn of_table(form: &ImportForm, table: &Table, names: &Names) -> Result<Reading, ParseError> {
         let (sheet, sheets) = table.sheets();
         let shape =
             format!("{:x}", xxh3_64(format!("{sheet}/{}/{}", table.header_line(), table.usual().len()).as_bytes()));
@@ -227,34 +267,58 @@ impl Reading {
         reading.members = json!({
             "columns": columns, "sheet": options.sheet, "headerLine": options.header_line, "leaveOutLines": Vec::from_iter(lines),
         });
-        reading.add_words(table, &choices, categories);
+        reading.add_words(table, &choices, names);
+        reading.add_statements(&choices);
         Ok(reading)
     }
 
+    fn add_statements(&mut self, choices: &Choices) {
+        let confirmed: Vec<Topic> = Topic::all().filter(|topic| choices.confirmed.contains(topic)).collect();
+        self.members["confirm"] = confirmed.iter().map(|topic| topic.name()).collect();
+        self.members["cents"] = choices.is_in_cents.into();
+        let statement = |topic: Topic| match topic {
+            Topic::Unit if choices.is_in_cents => {
+                Statement { field: "cents".into(), label: "The amounts are in cents." }
+            }
+            topic => Statement { field: sure_field(topic), label: topic.statement() },
+        };
+        let has_unit = confirmed.contains(&Topic::Unit);
+        let topics = confirmed.into_iter().chain((choices.is_in_cents && !has_unit).then_some(Topic::Unit));
+        self.statements = topics.map(statement).collect();
+    }
+
     /// Adds the columns whose words the user can give a meaning.
-    fn add_words(&mut self, table: &Table, choices: &Choices, categories: &Categories) {
+    fn add_words(&mut self, table: &Table, choices: &Choices, names: &Names) {
+        let categories = &names.categories;
+        let any_word = || vec![(String::new(), 0), (OTHER_WORDS.into(), 0)];
         for (at, field) in choices.fields.iter().copied().enumerate() {
+            let field = field.map(|field| if field.is(CATEGORY) { CATEGORY } else { field });
             if !matches!(field, Some(Field::Status | Field::Cancelled | CATEGORY | EVENT))
                 && !choices.filters.contains(&at)
             {
                 continue;
             }
-            let mut words = table.words(at).unwrap_or_else(|| vec![(String::new(), 0), (OTHER_WORDS.into(), 0)]);
+            let mut words = table.words(at, None).unwrap_or_else(any_word);
             // A yes, a no or a day needs no choice.
             words.retain(|(word, _)| {
-                field != Some(Field::Cancelled) || Status::of_value(word, Field::Cancelled, "").is_none()
+                let is_chosen = word.is_empty() && !choices.meaning(at, word).is_empty();
+                field != Some(Field::Cancelled) || is_chosen || Status::of_value(word, Field::Cancelled, "").is_none()
             });
             let is_plain =
                 words.len() == 1 && (field == Some(EVENT) || (field == Some(CATEGORY) && categories.len() == 1));
             if !words.is_empty() && !is_plain {
-                self.add_column((at, field), table.reference(at), words, choices, categories);
+                self.add_column((at, field), table.reference(at), words, choices, names);
             }
         }
-        let has_place =
-            choices.fields.iter().flatten().any(|it| [CATEGORY, Field::Shared(Column::Seat)].contains(&it.family()));
+        let time = choices.at(Field::Shared(Column::StartsTime));
+        if let Some((at, words)) = choices.at(DATE).and_then(|at| Some((at, table.words(at, time)?))) {
+            self.add_column((choices.fields.len() + 1, Some(DATE)), table.reference(at), words, choices, names);
+        }
+        let is_place = |field: &Field| field.is(CATEGORY) || field.family() == Field::Shared(Column::Seat);
+        let has_place = choices.fields.iter().flatten().any(is_place);
         if !has_place && categories.len() > 1 {
             let place = (choices.fields.len(), Some(CATEGORY));
-            self.add_column(place, String::new(), vec![(String::new(), 0)], choices, categories);
+            self.add_column(place, String::new(), vec![(String::new(), 0)], choices, names);
         }
     }
 
@@ -265,20 +329,24 @@ impl Reading {
         column: String,
         words: Vec<(String, usize)>,
         choices: &Choices,
-        categories: &Categories,
+        names: &Names,
     ) {
-        let mut shown = Vec::new();
+        let (mut shown, has_dates) = (Vec::new(), field == Some(DATE));
+        // A day with its time is in no single column.
+        let is_one_column =
+            !column.is_empty() && !(has_dates && choices.at(Field::Shared(Column::StartsTime)).is_some());
         for (index, (word, lines)) in words.into_iter().enumerate() {
-            let mut options = meanings(field, &column, &word, categories);
-            options.retain(|(meaning, _)| meaning != LEAVE_OUT || !column.is_empty());
+            let mut options = meanings(field, &column, &word, names);
+            options.retain(|(meaning, _)| meaning != LEAVE_OUT || is_one_column);
             let chosen = Some(choices.meaning(at, &word)).filter(|it| options.iter().any(|(meaning, _)| meaning == it));
             let chosen = chosen.unwrap_or_default();
-            match (chosen, categories.iter().find(|(id, _)| id == chosen)) {
+            match (chosen, names.categories.iter().find(|(id, _)| id == chosen)) {
                 ("", _) => {}
                 (LEAVE_OUT, _) => {
                     let words = &mut self.members["leaveOut"][&column];
                     *words = words.as_array().into_iter().flatten().cloned().chain([json!(word)]).collect();
                 }
+                (id, _) if has_dates => self.members["dates"][&word] = json!(id),
                 (_, Some((_, name))) => self.members["categories"][&word] = json!(name),
                 (state, None) => self.members["states"][&word] = json!(state),
             }
@@ -300,7 +368,7 @@ impl Reading {
                 options: options.into_iter().map(|(meaning, label)| (value(&meaning), label)).collect(),
             });
         }
-        self.words.push(WordsShown { column, words: shown });
+        self.words.push(WordsShown { column, words: shown, has_dates });
     }
 
     /// Returns the fields that the form sends if the user changes nothing.
@@ -309,6 +377,7 @@ impl Reading {
         let words = self.words.iter().flat_map(|column| &column.words);
         columns
             .chain(words.map(|word| (word.field.as_str(), word.chosen.as_str())))
+            .chain(self.statements.iter().map(|it| (it.field.as_str(), "yes")))
             .chain([("lines", self.lines.as_str())])
     }
 }

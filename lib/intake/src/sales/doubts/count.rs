@@ -1,19 +1,11 @@
-//! Points out columns whose values look like a number of tickets, a status, a date of the event, barcodes or addresses,
-//! and that are not read as such.
-//!
-//! No list of headers is complete, so the values decide, in any language.
+//! Finds columns whose values look like a number of tickets or a status, and that are not read as such.
 
 use std::collections::HashSet;
 
-use super::dates::names_day;
-use super::fields::Field;
-use super::header::{BARCODE_CHARS, Header, is_date};
-use super::sale::Run;
-use super::status;
-use crate::email;
+use super::values::{COLUMNS_MAX, Listed, VALUE_CHARS_MAX, Values, quoted};
 use crate::file::columns::{Column, key};
-use crate::file::{Row, cells};
-use crate::text::{clipped, tidy};
+use crate::sales::fields::Field;
+use crate::sales::status;
 
 /// Most orders have at most this many tickets.
 const USUAL_QUANTITY_MAX: usize = 10;
@@ -21,70 +13,26 @@ const USUAL_QUANTITY_MAX: usize = 10;
 const COUNTER_LINES_MIN: usize = 5;
 /// A column of states has at most this many different values.
 const STATES_MAX: usize = 5;
-/// The longest state, and the longest value that a warning quotes, in characters.
-const VALUE_CHARS_MAX: usize = 40;
-/// The most different days of a column, and the most dates, that are compared.
-const DAYS_MAX: usize = 40;
-/// The most columns that are pointed out for one reason.
-const COLUMNS_MAX: usize = 8;
-/// The number of lines that show whether a column has codes or addresses.
-const TRIED_LINES: usize = 200;
-
-/// A line that gives tickets, with their number.
-pub(super) type ValidLine<'a> = (&'a Row, usize);
-
-/// A column with the lines that give tickets.
-struct Values<'a> {
-    name: &'a str,
-    at: usize,
-    lines: &'a [ValidLine<'a>],
-}
 
 /// With `is_proven`, the list has the number of tickets that the user expects, which settles the vaguer doubts.
-/// With `has_inner_barcodes`, their barcode is a part of a longer text, so no column would help as it is.
-pub(super) fn warnings(
-    header: &Header,
-    lines: &[ValidLine],
-    run: &Run,
-    is_proven: bool,
-    has_inner_barcodes: bool,
-) -> Vec<String> {
-    let columns = || header.0.iter().enumerate().map(|(at, (name, field))| (Values { name, at, lines }, *field));
+pub(super) fn doubts(listed: &Listed, is_proven: bool) -> Vec<String> {
+    let header = listed.header;
     // “Nombre”, “Amount” and “Item” have two meanings.
-    let can_count = |(column, field): &(Values, Option<Field>)| match field {
+    let can_count = |column: &Values| match column.field {
         None | Some(Field::Name | Field::Shared(Column::Category)) => true,
         Some(Field::Total) => key(column.name) == "amount" && header.at(Field::Shared(Column::Quantity)).is_none(),
         Some(_) => false,
     };
-    let quantities = columns().filter(can_count).filter_map(|(column, _)| column.as_quantity());
+    let quantities = listed.columns().filter(can_count).filter_map(|column| column.as_quantity());
     let mut warnings: Vec<String> = quantities.take(COLUMNS_MAX).collect();
-    let lacks = |field| header.at(field).is_none();
-    let unread = || columns().filter(|(_, field)| field.is_none()).map(|(column, _)| column);
-    let lacks_all = |family| header.fields().all(|(field, _)| field.family() != family);
-    if lacks_all(Field::Shared(Column::Quantity)) && lacks_all(Field::Barcode) && !is_proven {
+    let unread = || listed.columns().filter(|column| column.field.is_none());
+    if listed.lacks(Field::Shared(Column::Quantity)) && listed.lacks(Field::Barcode) && !is_proven {
         warnings.extend(unread().filter_map(|column| column.as_companions()).take(COLUMNS_MAX));
     }
     let of_tickets = [Column::Category, Column::Seat, Column::SeatFrom, Column::Quantity].map(Field::Shared);
-    if of_tickets.into_iter().all(lacks_all) && lacks(Field::Shared(Column::Price)) && !is_proven {
-        warnings.extend(columns().find_map(|(column, field)| column.as_totals(field)));
-    }
-    let titles = |fits: fn(&Values) -> bool| {
-        let titles: Vec<String> = unread().filter(fits).take(COLUMNS_MAX).map(|column| column.title()).collect();
-        (!titles.is_empty()).then(|| titles.join(", "))
-    };
-    if let Some(titles) =
-        (lacks_all(Field::Barcode) && !has_inner_barcodes).then(|| titles(|it| it.has_codes())).flatten()
-    {
-        warnings.push(format!(
-            "No column is read as the barcode, so no printed ticket admits. Each line has another code under {titles}"
-        ));
-    }
-    if let Some(titles) = lacks_all(Field::Email).then(|| titles(|it| it.has_addresses())).flatten() {
-        warnings.push(format!("No column is read as the email address, although there are addresses under {titles}"));
-    }
-    if lacks(Field::Shared(Column::StartsAt)) {
-        let has_days = |column: &Values| column.filled().next().is_some_and(|(_, text)| is_date(text));
-        warnings.extend(unread().filter(has_days).take(COLUMNS_MAX).find_map(|column| column.as_dates(run)));
+    let lacks_price = header.at(Field::Shared(Column::Price)).is_none();
+    if of_tickets.into_iter().all(|field| listed.lacks(field)) && lacks_price && !is_proven {
+        warnings.extend(listed.columns().find_map(|column| column.as_totals()));
     }
     let (mut states, mut possible) = (Vec::new(), Vec::new());
     let has_status = header.at(Field::Status).or(header.at(Field::Cancelled)).is_some();
@@ -104,12 +52,8 @@ pub(super) fn warnings(
     warnings
 }
 
-pub(super) fn quoted(text: &str) -> String {
-    format!("“{}”", tidy(&clipped(text, VALUE_CHARS_MAX)))
-}
-
 /// Returns the number in `4`, or the sum in `2 x Adult, 1 x Child` and `Adult (x3)`.
-pub(super) fn quantity(text: &str) -> Option<usize> {
+pub fn quantity(text: &str) -> Option<usize> {
     let number = |word: &str| word.parse::<u16>().ok().map(usize::from);
     if let Some(count) = number(text.trim_suffix(".0")) {
         return Some(count);
@@ -124,26 +68,12 @@ pub(super) fn quantity(text: &str) -> Option<usize> {
 }
 
 impl Values<'_> {
-    fn title(&self) -> String {
-        if self.name.is_empty() { format!("number {}", self.at + 1) } else { quoted(self.name) }
-    }
-
-    /// Returns each line with its value, which may be empty.
-    fn all(&self) -> impl Iterator<Item = (&ValidLine<'_>, &str)> {
-        let texts = self.lines.iter().map(|line| (line, cells::unguarded(line.0.cell(self.at).text()).trim()));
-        texts.map(|(line, text)| (line, if cells::is_nothing(text) { "" } else { text }))
-    }
-
-    fn filled(&self) -> impl Iterator<Item = (&ValidLine<'_>, &str)> {
-        self.all().filter(|(_, text)| !text.is_empty())
-    }
-
     /// Returns a warning if the values are small numbers that differ from the lines' numbers of tickets.
     fn as_quantity(&self) -> Option<String> {
         let counts: Vec<usize> = self.filled().map(|(_, text)| quantity(text)).collect::<Option<_>>()?;
-        let lower = self.name.to_lowercase();
-        let last_word = lower.rsplit(|character: char| !character.is_alphanumeric()).next().unwrap_or_default();
-        let can_count_lines = counts.len() >= COUNTER_LINES_MIN || ["", "number", "no", "nr"].contains(&last_word);
+        let last_word = self.last_word();
+        let can_count_lines =
+            counts.len() >= COUNTER_LINES_MIN || ["", "number", "no", "nr"].contains(&last_word.as_str());
         let counts_lines = can_count_lines && counts.is_sorted_by(|count, next| count < next);
         let usual = counts.iter().filter(|count| **count <= USUAL_QUANTITY_MAX).count();
         if last_word == "id" || counts_lines || usual * 2 < counts.len() || counts.iter().all(|count| *count <= 1) {
@@ -159,28 +89,10 @@ impl Values<'_> {
         ))
     }
 
-    /// Returns whether each line has another value that can be a barcode.
-    fn has_codes(&self) -> bool {
-        let is_code = |text: &str| {
-            let is_amount = text.contains(['.', ',']) && !text.contains(char::is_alphabetic);
-            let is_word = !text.contains(char::is_numeric) && text.chars().skip(1).all(char::is_lowercase);
-            let is_plain = text.is_ascii() && !text.contains([' ', '@']) && !text.starts_with('+');
-            BARCODE_CHARS.contains(&text.len()) && is_plain && !is_amount && !is_word
-        };
-        let mut seen = HashSet::new();
-        let is_day = |text: &str| text.len() <= VALUE_CHARS_MAX && status::has_day(text) && is_date(text);
-        self.all().next().is_some_and(|(_, first)| !is_day(first))
-            && self.all().take(TRIED_LINES).all(|(_, text)| is_code(text) && seen.insert(text))
-    }
-
-    fn has_addresses(&self) -> bool {
-        let tried = || self.filled().take(TRIED_LINES);
-        2 * tried().filter(|(_, text)| text.contains('@') && email::read(text).is_ok()).count() > tried().count()
-    }
-
     /// Returns a warning if the values are totals that differ, as in a list of orders that does not count their tickets.
-    fn as_totals(&self, field: Option<Field>) -> Option<String> {
-        let is_total = field
+    fn as_totals(&self) -> Option<String> {
+        let is_total = self
+            .field
             .map_or_else(|| key(self.name).contains("total"), |it| [Field::Total, Field::OrderTotal].contains(&it));
         let mut totals = self.filled().filter(|(_, text)| is_total && text.contains(|it| matches!(it, '1'..='9')));
         let (_, first) = totals.next()?;
@@ -201,20 +113,6 @@ impl Values<'_> {
         is_mixed.then(|| {
             format!("The column {title} has 1 on some lines, such as {line}. It is not read, and adds no tickets")
         })
-    }
-
-    /// Returns a warning if the values name a date of the production, and not all the one that the lines count for.
-    fn as_dates(&self, run: &Run) -> Option<String> {
-        let (own, mut seen) = (run.dates.get(run.own)?, HashSet::new());
-        let days: Vec<_> = self.filled().filter(|(_, text)| seen.insert(*text)).take(DAYS_MAX).collect();
-        let mut near = run.dates.iter().skip(run.own.saturating_sub(DAYS_MAX / 2)).take(DAYS_MAX);
-        near.find(|date| days.iter().any(|(_, text)| names_day(text, date)))?;
-        let ((row, _), text) = days.iter().find(|(_, text)| !names_day(text, own))?;
-        let (title, line, text) = (self.title(), row.line, quoted(text));
-        Some(format!(
-            "The column {title} looks like the date of the event, and is not read. Line {line} has {text} there, and \
-             counts for this date"
-        ))
     }
 
     /// Returns a warning if a value may say that its line is not valid.
