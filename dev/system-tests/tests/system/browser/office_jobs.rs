@@ -195,7 +195,7 @@ async fn an_operator_sees_that_all_is_well_and_refunds_an_order_by_part_of_an_ad
         assert_accessible(&browser, device).await;
 
         let mut taps = to_work(&browser, device, OPERATE).await;
-        taps.fill("Order number", &name[1..]).await;
+        taps.fill("Name, email, order number", &name[1..]).await;
         taps.press("Search", &format!("a.{name}@shop.example")).await;
         assert_accessible(&browser, device).await;
         let script = "const list = document.querySelector('.scroll'); return list.scrollWidth - list.clientWidth";

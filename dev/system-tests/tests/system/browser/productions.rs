@@ -182,6 +182,8 @@ async fn a_fortnight_has_a_matinee_a_rise_a_postponement_an_exchange_two_cancell
         taps.press("Preview", "Check the new prices").await;
         if date == 0 {
             taps.tap(ALL_DATES, "This one and 5 others").await;
+        } else {
+            taps.press("Save these prices", "£24.00 is more than the standard price of £15.00").await;
         }
         taps.press("Save these prices", result).await;
     }
