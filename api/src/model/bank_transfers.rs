@@ -9,7 +9,7 @@ use utoipa::ToSchema;
 
 use super::bookings::{BookingLineView, CustomerLineView, IssuerView, RateView};
 pub use crate::wire::error::BankObstacleName;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// The account to which buyers transfer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -24,16 +24,14 @@ pub struct BankAccountView {
 }
 
 /// An organiser's account, and their permission to use it. `holder` and `iban` are absent until the owner has set them.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = OwnBankAccount)]
 pub struct OwnBankAccountView {
     /// Whether an operator has allowed the organiser to take bank transfers.
     pub permitted: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub holder: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub iban: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
 }
 
@@ -48,18 +46,17 @@ pub struct BankTermsView {
 }
 
 /// What a request for a bank transfer would get now: either `payBy` or `reason`.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[schema(as = BankOffer)]
 #[serde(rename_all = "camelCase")]
 pub struct BankOfferView {
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub pay_by: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<BankObstacleName>,
 }
 
 /// The bank transfer by which an order is paid, or was to be paid.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = BankTransfer)]
 #[serde(rename_all = "camelCase")]
@@ -67,18 +64,12 @@ pub struct BankTransferView {
     /// The creditor reference (ISO 11649), without spaces.
     pub reference: String,
     /// The time by which the buyer is asked to pay. The lock ends later, at the order's `expiresAt`.
-    #[schema(value_type = Time)]
     pub pay_by: Rfc3339,
     /// Absent once the buyer must not pay: the order is sold or has ended, or its organiser may no longer take the money.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub account: Option<BankAccountView>,
     /// The money that has arrived and bought nothing, until staff have repaid it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub repayment_due: Option<Price>,
     /// The sum of such money that they have repaid.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub repaid: Option<Price>,
 }
 
@@ -89,10 +80,8 @@ pub struct BankTransferView {
 pub struct PaymentRequestView {
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
-    #[schema(value_type = Time)]
     pub requested_at: Rfc3339,
     /// The end of the lock.
-    #[schema(value_type = Time)]
     pub expires_at: Rfc3339,
     pub bank_transfer: BankTransferView,
     /// Absent if the organiser has no profile.
@@ -102,12 +91,9 @@ pub struct PaymentRequestView {
     pub customer_lines: Vec<CustomerLineView>,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
-    #[schema(value_type = Amount)]
     pub net: Price,
-    #[schema(value_type = Amount)]
     pub tax: Price,
     /// The amount to transfer.
-    #[schema(value_type = Amount)]
     pub gross: Price,
     /// The sums of each tax rate, the lowest rate first.
     pub rates: Vec<RateView>,

@@ -9,9 +9,10 @@ use utoipa::ToSchema;
 
 use super::sales::CauseView;
 use super::seat::SeatView;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// A receipt or a credit note. Its amounts are positive, and never change.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Receipt)]
 #[serde(rename_all = "camelCase")]
@@ -24,16 +25,13 @@ pub struct ReceiptView {
     /// Series and number as they are printed: `A-000042`.
     pub label: String,
     /// The language in which it was issued. Absent: English.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
-    #[schema(value_type = Time)]
     pub issued_at: Rfc3339,
     #[schema(value_type = EntityId)]
     pub seller_id: UserId,
     /// The seller as of that day. Absent once they have erased their account.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub seller: Option<IssuerView>,
     pub method: MethodView,
     /// `true` if the document calls the method `card` "Online", as those from cluster version 10 on do.
@@ -45,39 +43,30 @@ pub struct ReceiptView {
     #[schema(value_type = Option<bool>)]
     pub by_bank_transfer: bool,
     /// The cause of a credit note. A receipt has `reversal` if it cancels a credit note whose money came back.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<CauseView>,
     /// The label of the sale's receipt, in all later documents of its order and seller.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub corrects: Option<String>,
     /// The label of the credit note that a `reversal` cancels.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub cancels: Option<String>,
     /// The answers to the questions with `onReceipt`, or else the name of an order on invoice. A correction does not
     /// change it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub customer: Option<String>,
     /// The answers in `customer`, with their labels. Absent for a name, and if it was given before cluster version 11.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub customer_lines: Vec<CustomerLineView>,
     /// The latest correction of the customer.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub correction: Option<CorrectionView>,
     /// Present and true on the receipt of a sale, if the order has a customer that a correction can add.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub correctable: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub refund_id: Option<RefundId>,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
-    #[schema(value_type = Amount)]
     pub net: Price,
-    #[schema(value_type = Amount)]
     pub tax: Price,
-    #[schema(value_type = Amount)]
     pub gross: Price,
     /// The sums of each tax rate, the lowest rate first.
     pub rates: Vec<RateView>,
@@ -107,7 +96,6 @@ pub struct CustomerLineView {
 #[schema(as = ReceiptCorrection)]
 #[serde(rename_all = "camelCase")]
 pub struct CorrectionView {
-    #[schema(value_type = Time)]
     pub corrected_at: Rfc3339,
     pub customer_lines: Vec<CustomerLineView>,
 }
@@ -133,11 +121,8 @@ pub struct IssuerView {
 pub struct RateView {
     /// In percent, such as `7.7`.
     pub tax_rate: String,
-    #[schema(value_type = Amount)]
     pub net: Price,
-    #[schema(value_type = Amount)]
     pub tax: Price,
-    #[schema(value_type = Amount)]
     pub gross: Price,
 }
 
@@ -158,6 +143,7 @@ pub enum MethodView {
 }
 
 /// One ticket's part of a booking.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = BookingLine)]
 #[serde(rename_all = "camelCase")]
@@ -166,54 +152,43 @@ pub struct BookingLineView {
     pub ticket_id: TicketId,
     pub title: String,
     /// The name of the ticket's category. Absent for a loose ticket.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub category: Option<String>,
     /// Absent for the standard price, and for locks from before cluster version 7.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub price_name: Option<String>,
     /// The name of the discount that has lowered its price.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub discount: Option<String>,
     /// True for the sale of a resold ticket, and for the refund to its reseller.
     pub resale: bool,
     /// The rate at the time of the lock, in percent.
     pub tax_rate: String,
-    #[schema(value_type = Amount)]
     pub net: Price,
     /// The line's share of the tax of its rate.
-    #[schema(value_type = Amount)]
     pub tax: Price,
-    #[schema(value_type = Amount)]
     pub gross: Price,
     #[serde(flatten)]
     pub seat: SeatView<'static>,
 }
 
 /// The money of one seller that moved in one order at one time. Its amounts are positive.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Booking)]
 #[serde(rename_all = "camelCase")]
 pub struct BookingView {
     pub kind: BookingKindView,
     /// The cause of a refund, or of the refund that is reversed.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<CauseView>,
     pub method: MethodView,
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
     /// The organiser's own id of the order.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub external_id: Option<String>,
-    #[schema(value_type = Time)]
     pub booked_at: Rfc3339,
     /// The label of its receipt or credit note, if it has one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub receipt: Option<String>,
     /// The provider's id of the order's charge.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub provider_id: Option<String>,
     /// The provider's id of the refund or dispute. Before cluster version 8, only a refund from its dashboard got one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub provider_refund_id: Option<String>,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,

@@ -7,7 +7,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// The money that has passed a show's box office. Orders from the shop are not part of it.
 #[derive(Serialize, Deserialize, ToSchema)]
@@ -23,6 +23,7 @@ pub struct TotalsView {
 }
 
 /// What was taken and repaid by one method. A repayment counts at its own time, for the person who recorded it.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Till)]
 #[serde(rename_all = "camelCase")]
@@ -30,18 +31,14 @@ pub struct TillView {
     #[schema(value_type = crate::wire::choices::IssueMethod)]
     pub method: IssueMethod,
     /// Present in `byStaff`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub staff_id: Option<UserId>,
     /// Present in `byStaff`, unless the account is erased.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub staff_email: Option<String>,
     pub orders: u64,
     pub tickets: u64,
-    #[schema(value_type = Amount)]
     pub taken: Price,
     pub taken_minor: u64,
-    #[schema(value_type = Amount)]
     pub repaid: Price,
     pub repaid_minor: u64,
 }

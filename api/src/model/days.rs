@@ -4,8 +4,6 @@ use holdfast_events::wire::time::Rfc3339;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::Time;
-
 /// One day of a show. A new day begins at 05:00 at the venue.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = Day)]
@@ -15,11 +13,9 @@ pub struct DayView {
     pub number: u32,
     /// Its date at the venue, such as `2031-07-05`.
     pub date: String,
-    #[schema(value_type = Time)]
     pub starts_at: Rfc3339,
     /// Absent if the show has no end.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub ends_at: Option<Rfc3339>,
 }
 

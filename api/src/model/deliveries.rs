@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::seat::SeatView;
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// The reason why a seller is not asked to send a ticket yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -40,6 +40,7 @@ pub struct DeliveriesView<'a> {
     pub tickets: Vec<DeliveryView<'a>>,
 }
 
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = TicketDelivery)]
 #[serde(rename_all = "camelCase")]
@@ -52,11 +53,7 @@ pub struct DeliveryView<'a> {
     #[schema(value_type = EntityId)]
     pub seller_id: UserId,
     /// For operators, unless the account is erased.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub seller_email: Option<String>,
-    #[schema(value_type = Time)]
     pub send_by: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub sent_at: Option<Rfc3339>,
 }

@@ -8,9 +8,10 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::prices::PriceClosed;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// A percentage or an amount that its codes take off each ticket.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Discount)]
 #[serde(rename_all = "camelCase")]
@@ -19,23 +20,15 @@ pub struct DiscountView {
     pub id: DiscountId,
     pub name: String,
     /// Such as `"12.5"`. A discount has either this, or `amount` and `currency`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub percent: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub amount: Option<Price>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<CurrencyCode>)]
     pub currency: Option<Currency>,
     /// The most tickets that are locked or sold with each code, over all dates.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<u32>,
     /// Its codes can be used before then.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub until: Option<Rfc3339>,
     /// Absent: it is for all of the organiser's shows.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub production_id: Option<ProductionId>,
     /// The names of the categories that it is for. Empty: all.
@@ -57,14 +50,13 @@ pub struct CodeView {
 }
 
 /// The discount of the request's `code`.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = ShowDiscount)]
 pub struct ShowDiscountView {
     pub name: String,
     /// The number of tickets that the code's limit still allows. The dearest of an order get the discount.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub left: Option<u32>,
     /// Absent while the code can be used.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub closed: Option<PriceClosed>,
 }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::model::questions::GuestAnswer;
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// A gate whose link works, of a show that is neither over nor cancelled.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -18,7 +18,6 @@ pub struct ComingGate {
     #[schema(value_type = EntityId)]
     pub show_id: ShowId,
     pub show_name: String,
-    #[schema(value_type = Time)]
     pub starts_at: Rfc3339,
     /// The IANA name of the venue's time zone, or `UTC`.
     pub time_zone: String,
@@ -44,7 +43,6 @@ pub struct HeldAddOn {
 pub struct DayAdmission {
     /// The number of the show's day.
     pub day: u32,
-    #[schema(value_type = Time)]
     pub admitted_at: Rfc3339,
     /// Absent if the gate has no name.
     #[serde(skip_serializing_if = "Option::is_none")]

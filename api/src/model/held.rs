@@ -11,7 +11,7 @@ use utoipa::ToSchema;
 
 use super::line_category::LineCategory;
 use super::seat::SeatView;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// What the holder can do with a ticket at the door.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -33,17 +33,16 @@ pub enum HeldState {
 pub struct ResaleView {
     #[schema(value_type = EntityId)]
     pub listing_id: TicketId,
-    #[schema(value_type = Amount)]
     pub price: Price,
     /// Whether a buyer has locked the listing, or has paid and the payment is not captured yet.
     pub locked: bool,
     /// Whether the listing ends when that buyer releases it.
     pub ending: bool,
-    #[schema(value_type = Time)]
     pub expires_at: Rfc3339,
 }
 
 /// A ticket as its holder sees it.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = BoughtTicket)]
 #[serde(rename_all = "camelCase")]
@@ -56,8 +55,6 @@ pub struct HeldView<'a> {
     pub order_number: String,
     pub title: Cow<'a, str>,
     /// The price paid. Absent if the ticket was received.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub price: Option<Price>,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
@@ -66,47 +63,33 @@ pub struct HeldView<'a> {
     #[serde(flatten)]
     pub category: LineCategory,
     /// The ticket's own name, if its show asks for one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub holder_name: Option<Cow<'a, str>>,
     /// Present if its show asks something about each ticket: `true` unless a required answer is missing, as after a
     /// transfer. `GET /api/orders/{orderId}/answers` has the questions.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub answered: Option<bool>,
     pub state: HeldState,
     /// Whether the caller received the ticket by a transfer, and another user paid for it.
     pub received: bool,
     /// Increases with each transfer. The code signs this number.
     pub issue: u32,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub admitted_at: Option<Rfc3339>,
     /// The signed ticket: a compact JWS. Absent while the ticket is listed, like the next three.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
     /// Its short form, for QR codes that a client makes itself. The check at the door accepts both.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
     /// The URL of the QR code, an SVG image. It encodes the URL at which anybody can verify the ticket, including its
     /// short form.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub qr: Option<String>,
     /// The URL of the file to download.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
     /// The open transfer.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub transfer_id: Option<TransferId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub resale: Option<ResaleView>,
     /// The error code with which a transfer would be rejected. Absent if the ticket can be sent.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub cannot_send: Option<Cow<'static, str>>,
     /// The error code with which a resale would be rejected. Absent if the ticket can be resold.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub cannot_resell: Option<Cow<'static, str>>,
     /// The maximum resale price: the price paid, less refunds.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub resale_price_max: Option<Price>,
 }

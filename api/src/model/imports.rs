@@ -9,9 +9,10 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 pub use crate::wire::import_proof::{ImportDoubt, ImportProof, ImportProposal};
-use crate::wire::shapes::{Amount, EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// The progress of the import of a list of sales.
+#[serde_with::skip_serializing_none]
 #[derive(Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = SalesImportProgress)]
 pub struct ImportProgress {
@@ -42,10 +43,8 @@ pub struct ImportProgress {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sample: Vec<ImportedLine>,
     /// With `check`: the ticket with `sampleBarcode` as it would be stored, if it is new. Compare it with the real one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scanned: Option<ImportedLine>,
     /// With `expectedTickets` or `sampleBarcode`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<ImportProof>,
 }
 
@@ -56,7 +55,6 @@ pub struct ImportProgress {
 pub struct EarlierImport {
     /// The `importId` that undoes it.
     pub id: String,
-    #[schema(value_type = Time)]
     pub imported_at: Rfc3339,
     /// The tickets that it has created for this show, including those that were refunded since.
     pub tickets: usize,
@@ -69,7 +67,6 @@ pub struct EarlierImport {
 pub struct ImportedDate {
     #[schema(value_type = EntityId)]
     pub show_id: ShowId,
-    #[schema(value_type = Time)]
     pub starts_at: Rfc3339,
     /// The start at the venue, in English.
     pub starts: String,
@@ -78,7 +75,6 @@ pub struct ImportedDate {
     /// Imported tickets that are cancelled now.
     pub cancelled: usize,
     /// The sum of the prices of the new tickets.
-    #[schema(value_type = Amount)]
     pub total: Price,
     /// Known tickets that get their barcode.
     #[serde(default)]
@@ -102,7 +98,6 @@ pub struct ImportSums {
     pub add_ons: usize,
     /// Lines without an order's number count by their buyer.
     pub orders: usize,
-    #[schema(value_type = Amount)]
     pub paid: Price,
     /// The date's places that are free once the import is complete.
     pub free_after: usize,
@@ -173,6 +168,5 @@ pub struct ImportedLine {
     pub starts: String,
     /// Its seat, or its category.
     pub place: String,
-    #[schema(value_type = Amount)]
     pub price: Price,
 }

@@ -7,7 +7,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// A sum of money.
 #[derive(Serialize, Deserialize, ToSchema)]
@@ -16,7 +16,6 @@ use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 pub struct Sum {
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
-    #[schema(value_type = Amount)]
     pub amount: Price,
     pub amount_minor: u64,
 }
@@ -42,7 +41,6 @@ pub struct DryRun {
     pub amounts: Vec<Sum>,
     /// For a move, the deadline for those refund requests.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub refunds_end_at: Option<Rfc3339>,
 }
 
@@ -68,6 +66,7 @@ pub enum StatusView {
 
 /// The work that follows a cancellation, a move, a message or a reminder. The refunds of a cancellation continue after
 /// its job is done.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Job)]
 #[serde(rename_all = "camelCase")]
@@ -76,7 +75,6 @@ pub struct JobView {
     pub id: JobId,
     pub kind: KindView,
     pub status: StatusView,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// The number of sold tickets, and of those that the job has handled.
     pub tickets: u32,
@@ -84,10 +82,7 @@ pub struct JobView {
     /// The number of payers and holders found so far, and of those whose email has been queued.
     pub people: u32,
     pub notices: u32,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub finished_at: Option<Rfc3339>,
 }
 
@@ -97,7 +92,6 @@ pub struct JobView {
 #[serde(rename_all = "camelCase")]
 pub struct SumView {
     pub refunds: u64,
-    #[schema(value_type = Amount)]
     pub amount: Price,
     pub amount_minor: u64,
 }

@@ -7,18 +7,16 @@ use utoipa::ToSchema;
 use crate::wire::shapes::EntityId;
 
 /// The category and the price of a ticket in an order. A loose ticket has none of these members.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct LineCategory {
     /// The category that the ticket is in.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub category_id: Option<CategoryId>,
     /// The name of the category at the lock; for an exchanged ticket, its present name. Absent, like `priceName`, in
     /// an order from before cluster version 7.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub category_name: Option<String>,
     /// The name of the price at the lock, such as "Reduced". Absent for the standard price.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub price_name: Option<String>,
 }

@@ -15,7 +15,7 @@ use super::deliveries::DeliveryHoldName;
 use super::line_category::LineCategory;
 use super::refunds::{RefundRequestView, RefundView, TicketRefund};
 use super::seat::SeatView;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 use crate::wire::{choices, statuses};
 
 /// An email to the buyer of an order. A `change` is a move of the show, or a correction or an exchange of tickets.
@@ -52,26 +52,24 @@ pub struct SeenTicket<'a> {
 
 /// One ticket of an order, as it was locked. The seat and the event are the current ones, because the seller can
 /// correct them.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = OrderLine)]
 pub struct LineView<'a> {
     #[schema(value_type = EntityId)]
     pub id: TicketId,
     pub title: Cow<'a, str>,
-    #[schema(value_type = Amount)]
     pub price: Price,
     /// The price before its discount. Present with `discount`.
-    #[serde(rename = "priceBefore", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
+    #[serde(rename = "priceBefore")]
     pub price_before: Option<Price>,
     /// The name of the discount that has lowered `price`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub discount: Option<Cow<'a, str>>,
     /// For staff who may list the organiser's discounts: the code that has lowered `price`.
-    #[serde(rename = "discountCode", skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "discountCode")]
     pub discount_code: Option<Cow<'a, str>>,
     /// The ticket's own name, if its show asks for one. After a transfer, only the show's staff get it.
-    #[serde(rename = "holderName", skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "holderName")]
     pub holder_name: Option<Cow<'a, str>>,
     pub version: u64,
     #[serde(flatten)]
@@ -80,7 +78,6 @@ pub struct LineView<'a> {
     pub category: LineCategory,
     /// The ticket as its buyer saw it, if its show, date or seat has changed during the lock. The next payment is then
     /// rejected once with `ticket_changed`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub was: Option<SeenTicket<'a>>,
     /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund,
     /// unless the ticket has `sentAt`.
@@ -88,47 +85,38 @@ pub struct LineView<'a> {
     #[schema(value_type = Option<bool>)]
     pub changed_after_sale: bool,
     /// `transferred`, `listed` or `resold`, if the payer has transferred the ticket, listed it for resale or resold it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub custody: Option<Cow<'static, str>>,
     /// Present and true if the ticket comes from a resale.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub resale: bool,
     /// The deadline for a refund on request. Present after the show was moved, while the payer holds the ticket.
-    #[serde(rename = "refundableUntil", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
+    #[serde(rename = "refundableUntil")]
     pub refundable_until: Option<Rfc3339>,
     /// Present and true if its show is cancelled.
     #[serde(rename = "showCancelled", default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub show_cancelled: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub refund: Option<TicketRefund>,
     /// The part of the price that can still be refunded. Present if the order has a completed or pending refund.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub refundable: Option<Price>,
     /// When the holder was admitted.
-    #[serde(rename = "admittedAt", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
+    #[serde(rename = "admittedAt")]
     pub admitted_at: Option<Rfc3339>,
     /// The gate that admitted the holder, if it has a name.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub gate: Option<Cow<'a, str>>,
     /// For the show's staff: present and true if a refund leaves the seat off sale, until they put it on sale again.
     #[serde(rename = "offSale", default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub off_sale: bool,
     /// For a sold ticket that its seller sends: the time at which it is refunded, unless it was sent.
-    #[serde(rename = "sendBy", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
+    #[serde(rename = "sendBy")]
     pub send_by: Option<Rfc3339>,
     /// The time at which the seller has marked it as sent.
-    #[serde(rename = "sentAt", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
+    #[serde(rename = "sentAt")]
     pub sent_at: Option<Rfc3339>,
     /// The seller who sends it.
-    #[serde(rename = "sellerId", skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "sellerId")]
     #[schema(value_type = Option<EntityId>)]
     pub seller_id: Option<UserId>,
     /// Present and true if it is not sent, and its seller is banned or erased. It is refunded at `sendBy`.
@@ -136,15 +124,15 @@ pub struct LineView<'a> {
     #[schema(value_type = Option<bool>)]
     pub seller_gone: bool,
     /// Present while its seller is not asked to send it. `sendBy` does not apply then, and is renewed afterwards.
-    #[serde(rename = "deliveryWaitsFor", skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "deliveryWaitsFor")]
     pub delivery_waits_for: Option<DeliveryHoldName>,
     /// For a loose ticket whose refund was refused: the time from which its payer can ask again.
-    #[serde(rename = "refusedUntil", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
+    #[serde(rename = "refusedUntil")]
     pub refused_until: Option<Rfc3339>,
 }
 
 /// An order.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = Order)]
 #[serde(rename_all = "camelCase")]
@@ -155,20 +143,15 @@ pub struct OrderView<'a> {
     pub status: types::OrderStatus,
     #[schema(value_type = EntityId)]
     pub user_id: UserId,
-    #[schema(value_type = Time)]
     pub expires_at: Rfc3339,
     pub version: u64,
     /// The first ticket, for clients that support only single-ticket orders.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub ticket: Option<LineView<'a>>,
     pub tickets: Vec<LineView<'a>>,
-    #[schema(value_type = Amount)]
     pub total: Price,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     /// The amount refunded so far. While the order is complete, this is a partial refund.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub refunded: Option<Price>,
     /// Present and true after a chargeback (a lost dispute). The tickets are no longer valid.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -199,24 +182,19 @@ pub struct OrderView<'a> {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exchanged: Vec<SeenTicket<'a>>,
     /// The language of its emails. Absent: the shop's default.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
     /// The refunds of tickets and amounts, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub refunds: Vec<RefundView>,
     /// The buyer's refund request, if there is one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub refund_request: Option<RefundRequestView<'a>>,
     /// Seconds until the lock expires, by ledger time; 0 once it has ended.
     pub expires_in_seconds: u64,
     /// How often the buyer can still extend the lock.
     pub extensions_left: u32,
-    #[schema(value_type = Time)]
     pub server_time: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<statuses::CancelReason>)]
     pub reason: Option<types::CancelReason>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub payment_id: Option<PaymentId>,
     /// `true` if the order has ended, and one of its payments may still take money, or has taken some that goes back.
@@ -224,7 +202,6 @@ pub struct OrderView<'a> {
     #[schema(required = false)]
     pub may_be_charged: bool,
     /// Present if staff have issued or confirmed the order. It then has no payment.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<choices::IssueMethod>)]
     pub method: Option<holdfast_events::wire::refunds::IssueMethod>,
     /// Present and true if staff have placed the order as a hold.
@@ -232,24 +209,18 @@ pub struct OrderView<'a> {
     #[schema(value_type = Option<bool>)]
     pub hold: bool,
     /// Present once a bank transfer was requested. While the order is `created`, it waits for that money.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub bank_transfer: Option<BankTransferView>,
     /// The organiser's own id of the order, if they have given one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub external_id: Option<Cow<'a, str>>,
     /// The buyer's name, if one was given.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<Cow<'a, str>>,
     /// For the show's staff: the buyer's address, if they have one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<Cow<'a, str>>,
     /// For the show's staff: the address of the person who issued the order.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub issued_by: Option<Cow<'a, str>>,
     /// For the show's staff: present and true if the caller may refund the order.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub may_refund: bool,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
 }

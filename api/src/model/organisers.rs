@@ -6,9 +6,10 @@ use holdfast_ledger::id::{RequestId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// An organiser's profile, as their staff see it. A member that was not given is absent.
+#[serde_with::skip_serializing_none]
 #[derive(Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = OrganiserProfile)]
 #[serde(rename_all = "camelCase")]
@@ -16,49 +17,34 @@ pub struct ProfileView {
     /// The id of the account that founded the organiser.
     #[schema(value_type = EntityId)]
     pub id: UserId,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub legal_name: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_number: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_note: Option<String>,
     /// The language of receipts, of the box office's orders and of default names. Absent: the shop's default.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub contact_email: Option<String>,
     /// Whether `contactEmail` is confirmed. Only then do buyers see it, and do replies to emails go to it.
     pub contact_confirmed: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub terms_url: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub privacy_url: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub logo: Option<LogoView>,
 }
 
 /// The seller of an organised show's tickets, from the organiser's profile.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = ShowSeller)]
 #[serde(rename_all = "camelCase")]
 pub struct SellerView {
     pub name: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub legal_name: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// Present once it is confirmed.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub contact_email: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub terms_url: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub privacy_url: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub logo: Option<LogoView>,
 }
 
@@ -111,6 +97,7 @@ pub enum StaffStatusName {
 }
 
 /// A member of staff, or an invitation.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = StaffMember)]
 #[serde(rename_all = "camelCase")]
@@ -123,18 +110,13 @@ pub struct StaffView {
     pub role: RoleName,
     pub status: StaffStatusName,
     /// The member's account.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub user_id: Option<UserId>,
     /// Whether the member has confirmed their address.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub verified: Option<bool>,
     /// The end of an invitation.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub expires_at: Option<Rfc3339>,
     /// Accepts the invitation. Only the response that creates it has the token.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
 }
 

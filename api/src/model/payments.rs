@@ -11,10 +11,11 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 use crate::wire::statuses;
 
 /// A payment. The card token is never included.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Payment)]
 #[serde(rename_all = "camelCase")]
@@ -27,7 +28,6 @@ pub struct PaymentView<'a> {
     pub status: types::PaymentStatus,
     #[schema(value_type = statuses::OrderStatus)]
     pub order_status: types::OrderStatus,
-    #[schema(value_type = Amount)]
     pub amount: Price,
     pub amount_minor: u64,
     #[schema(value_type = CurrencyCode)]
@@ -35,36 +35,27 @@ pub struct PaymentView<'a> {
     /// Counts from 1. 0: a restore has lost the payment, and its money goes back.
     pub attempt: u32,
     pub version: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub intent_id: Option<Cow<'a, str>>,
     /// The page at which the buyer confirms the payment: a 3-D Secure challenge, or that of their bank or wallet. A
     /// payment that waits without one is confirmed in an app.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub next_action: Option<NextAction<'a>>,
     /// The code of a decline. `arrived_late`: the money came when the order could no longer be completed, and goes back.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<Cow<'a, str>>,
     /// `true` while the payment is being cancelled: its payer has given it up, or it cannot complete its order.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub cancelling: bool,
     /// The amount refunded so far.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub refunded: Option<Price>,
     /// The state of a requested refund that is not complete: `pending` or `failed`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<statuses::RefundStatus>)]
     pub refund: Option<types::RefundStatus>,
     /// The state of the buyer's dispute: `opened`, or `won` or `lost` by the seller. `lost` is a chargeback: the buyer
     /// has the money back, and the tickets are no longer valid.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<statuses::DisputeStatus>)]
     pub dispute: Option<types::DisputeStatus>,
     /// The number of payment attempts left for the order. Only in responses to `GET`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub attempts_left: Option<u32>,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
 }
 
@@ -89,7 +80,6 @@ pub struct OpenPaymentView<'a> {
     /// The next step: `authorize`, `capture`, `void` or `refund`.
     #[schema(value_type = Option<String>)]
     pub next: Option<PaymentStep>,
-    #[schema(value_type = Amount)]
     pub amount: Price,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
@@ -108,24 +98,19 @@ pub struct OpenPaymentView<'a> {
     /// The sum of the failed refunds, which the buyer is still owed. Absent if there are none, or if the ledger does not
     /// know the amount of a refund that failed before cluster version 7.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub failed_amount: Option<Price>,
     /// What the buyer has got beyond the price, until an operator settles it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub overpaid_amount: Option<Price>,
     /// The sum of the open disputes.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub disputed_amount: Option<Price>,
     /// The sum of the refunds that wait for the shop's balance at the provider.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub held_amount: Option<Price>,
     /// The sum of the refunds that the provider has paid a second time, until an operator settles it like an
     /// overpayment.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub repeated_amount: Option<Price>,
     /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
     /// Present from the first refund or dispute on.
@@ -141,7 +126,6 @@ pub struct OpenPaymentView<'a> {
     pub fault: Option<Cow<'a, str>>,
     /// Seconds since its last change, by ledger time.
     pub open_for_seconds: u64,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
 }
 

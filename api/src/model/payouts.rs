@@ -14,7 +14,7 @@ use serde::{Deserializer, Serializer, de};
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// An amount that may be negative. In JSON it is a number, like a price.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -94,6 +94,7 @@ impl PayoutAccountStatus {
     }
 }
 
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = PayoutPolicy)]
 #[serde(rename_all = "camelCase")]
@@ -105,14 +106,10 @@ pub struct PayoutPolicyView {
     pub own_sellers: BTreeSet<UserId>,
     pub paused: bool,
     /// Whether a seller's refund waits while their balance does not cover it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub refunds_need_cover: Option<bool>,
     /// Present after a restore, until the pause has ended: the time of the restored entry.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub restored_to: Option<Rfc3339>,
     /// Present while the payments service has to look for transfers that the restore has lost.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub comparing: Option<bool>,
 }
 
@@ -146,17 +143,15 @@ impl PayoutTermsView {
     }
 }
 
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = Balance)]
 #[serde(rename_all = "camelCase")]
 pub struct BalanceView {
     /// For operators, like `email` and `account`. After an erasure, `email` is the address of the last payout.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub seller_id: Option<UserId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub account: Option<PayoutAccountStatus>,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
@@ -167,20 +162,13 @@ pub struct BalanceView {
     pub due: SignedAmount,
     #[schema(value_type = f64)]
     pub paid_out: SignedAmount,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub next_due_at: Option<Rfc3339>,
     /// The amount of the transfer in progress. It is still part of `due`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub requested: Option<Price>,
     /// The provider's reason why the last transfer was rejected, or why the one in progress is uncertain.
     /// `currency_not_settled` means that the operator has to pay by hand.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     /// The buyers' money in the refunds that wait until this balance covers them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub refunds_waiting: Option<Price>,
 }
 
@@ -230,6 +218,7 @@ pub struct BalanceTotalsView {
     pub fees: Option<SignedAmount>,
 }
 
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = StatementRow)]
 #[serde(rename_all = "camelCase")]
@@ -241,26 +230,19 @@ pub struct StatementRowView {
     pub amount: SignedAmount,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
-    #[schema(value_type = Time)]
     pub at: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub order_id: Option<OrderId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub payout_id: Option<PayoutId>,
     /// The events of the tickets that were sold or refunded, separated by `; `. A ticket without one has its title here.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,
     /// The reference of a payout or its reversal, or an adjustment's reason.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     /// For operators, like `email`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub seller_id: Option<UserId>,
     /// The seller's address. A payout keeps the one of its day, also after an erasure.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
 }
 
@@ -274,7 +256,6 @@ pub struct PayoutView {
     pub seller_id: UserId,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
-    #[schema(value_type = Amount)]
     pub amount: Price,
     /// Absent while the transfer is only requested.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -7,6 +7,7 @@ use utoipa::ToSchema;
 use super::seat_maps::PositionView;
 
 /// The progress of a plan import.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = PlanProgress)]
 pub struct Progress {
@@ -25,13 +26,10 @@ pub struct Progress {
     /// Assumptions of the parser that a person should review.
     pub notes: Vec<String>,
     /// With `check`: the seats of each row.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub rows: Option<Vec<RowSeats>>,
     /// With `check` of a file: the plan as it was parsed, in a short form that can be sent as `text`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
     /// With `check`: all segments that the show would have.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<Vec<PreviewSegment>>,
 }
 

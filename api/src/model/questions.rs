@@ -6,7 +6,7 @@ use holdfast_ledger::id::TicketId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// What a question asks for. A `tick` is a consent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -98,7 +98,6 @@ pub struct AnswerView {
     pub value: Option<AnswerValue>,
     /// Absent for the buyer's name.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub answered_at: Option<Rfc3339>,
     /// The label that a tick had when it was given.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -114,14 +113,12 @@ pub struct AnswerView {
 }
 
 /// The ticket that a question is about.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AnsweredTicket {
     pub title: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub section: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub row: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub seat: Option<String>,
 }
 

@@ -12,9 +12,10 @@ use utoipa::ToSchema;
 
 use super::line_category::LineCategory;
 use super::seat::SeatView;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// A refund of tickets or of an amount.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = Refund)]
 #[serde(rename_all = "camelCase")]
@@ -35,20 +36,16 @@ pub struct RefundView {
     #[schema(value_type = Option<String>)]
     pub channel: RefundChannel,
     /// It decreases if the buyer is repaid in another way first.
-    #[schema(value_type = Amount)]
     pub amount: Price,
     pub amount_minor: u64,
     pub tickets: Vec<RefundLineView>,
     /// The provider's error code, if the refund failed.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     /// `dispute` while the provider rejects it because of one, and `balance` while the shop's balance there is too low.
     /// `cover` while its seller's balance is too low, and no operator has approved it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub waits_for: Option<RefundHold>,
     /// Present if it was withdrawn. It is then done, with an amount of 0.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub withdrawn: Option<WithdrawalView>,
     /// Present and true if it cancels an invoice that was never paid, so that no money has moved.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -59,9 +56,7 @@ pub struct RefundView {
     #[schema(value_type = Option<bool>)]
     pub undoes_import: bool,
     /// The version of the order whose event reported it as done.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub order_version: Option<u64>,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
 }
 
@@ -104,7 +99,6 @@ pub struct HeldRefunds {
 pub struct RefundLineView {
     #[schema(value_type = EntityId)]
     pub ticket_id: TicketId,
-    #[schema(value_type = Amount)]
     pub amount: Price,
     pub amount_minor: u64,
 }
@@ -139,20 +133,17 @@ pub enum TicketRefund {
 }
 
 /// A buyer's refund request.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = RefundRequest)]
 #[serde(rename_all = "camelCase")]
 pub struct RefundRequestView<'a> {
-    #[schema(value_type = Time)]
     pub asked_at: Rfc3339,
     /// The reason that the buyer gave.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<Cow<'a, str>>,
     /// `granted` or `refused`. Absent while the request is undecided.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<Cow<'static, str>>,
     /// The reason given to the buyer, if the request was refused.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub answer_reason: Option<Cow<'a, str>>,
     /// The tickets that await a decision. Absent for a request made before cluster version 6.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -165,29 +156,24 @@ pub struct RefundRequestView<'a> {
 }
 
 /// The part of a refund request that awaits the caller's decision.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = SellersRefundRequest)]
 #[serde(rename_all = "camelCase")]
 pub struct RequestView<'a> {
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
-    #[schema(value_type = Time)]
     pub asked_at: Rfc3339,
     /// The reason that the buyer gave.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<Cow<'a, str>>,
     /// The buyer's address. Absent if their account is erased.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<Cow<'a, str>>,
     /// The buyer's name, if the order has one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<Cow<'a, str>>,
     /// Present if the box office has issued the order, and so has to repay it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub method: Option<holdfast_events::wire::refunds::IssueMethod>,
     /// The amount that is refunded if the request is granted.
-    #[schema(value_type = Amount)]
     pub amount: Price,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
@@ -198,6 +184,7 @@ pub struct RequestView<'a> {
     pub operator_decides: bool,
 }
 
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = RequestedTicket)]
 #[serde(rename_all = "camelCase")]
@@ -206,14 +193,10 @@ pub struct RequestedView<'a> {
     pub id: TicketId,
     pub title: Cow<'a, str>,
     /// The name on the ticket. A key gets it only with the scope `sell`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub holder_name: Option<Cow<'a, str>>,
     /// The part of the price that can still be refunded.
-    #[schema(value_type = Amount)]
     pub price: Price,
     /// When the holder was admitted.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub admitted_at: Option<Rfc3339>,
     /// Present and true for a seat of an organised show, which `…/orders/{orderId}/relist` puts on sale again.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

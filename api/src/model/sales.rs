@@ -13,10 +13,11 @@ use utoipa::ToSchema;
 
 use super::line_category::LineCategory;
 use super::seat::SeatView;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 use crate::wire::statuses;
 
 /// A sold ticket. The buyer is not identified.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Sale)]
 #[serde(rename_all = "camelCase")]
@@ -30,21 +31,14 @@ pub struct SaleView<'a> {
     pub order_status: OrderStatus,
     pub title: Cow<'a, str>,
     /// The price that was paid.
-    #[schema(value_type = Amount)]
     pub price: Price,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     /// The amount refunded so far, for all tickets of the order together.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub refunded: Option<Price>,
     /// This ticket's share of the refunded amount. Absent if there is none.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub ticket_refunded: Option<Price>,
     /// The price less refunds.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub earned: Option<Price>,
     /// The parts of `ticketRefunded`, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -58,7 +52,6 @@ pub struct SaleView<'a> {
     #[schema(value_type = Option<bool>)]
     pub returned: bool,
     /// The status of a refund of this ticket that has not reached the buyer: `owed`, `requested`, `pending` or `failed`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub open_refund: Option<RefundState>,
     /// Present and true if its show is cancelled.
@@ -74,8 +67,6 @@ pub struct SaleView<'a> {
     #[schema(value_type = Option<bool>)]
     pub organised: bool,
     /// The time when the order became complete, if the ledger still has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub sold_at: Option<Rfc3339>,
     #[serde(flatten)]
     pub seat: SeatView<'a>,
@@ -89,10 +80,8 @@ pub struct SaleView<'a> {
 #[serde(rename_all = "camelCase")]
 pub struct RefundView {
     /// With the cause `reversal`, this amount is credited to the seller again.
-    #[schema(value_type = Amount)]
     pub amount: Price,
     pub cause: CauseView,
-    #[schema(value_type = Time)]
     pub refunded_at: Rfc3339,
 }
 

@@ -11,7 +11,7 @@ use utoipa::ToSchema;
 
 use super::days::DayView;
 use super::prices::{CurrentPriceView, NamedPriceView};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// `organised`: an organiser sells it by categories. `open`: any seller lists tickets for it, and nobody owns it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -69,14 +69,13 @@ pub struct MoveView<'a> {
     pub venue: Cow<'a, str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub city: Option<Cow<'a, str>>,
-    #[schema(value_type = Time)]
     pub starts_at: Rfc3339,
     /// Until then, payers who bought before the move are refunded on request.
-    #[schema(value_type = Time)]
     pub refunds_end_at: Rfc3339,
 }
 
 /// One date at one venue.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Show)]
 #[serde(rename_all = "camelCase")]
@@ -87,51 +86,33 @@ pub struct ShowView<'a> {
     pub status: StatusView,
     pub version: u64,
     /// The dates of one production share it. Only open shows have none.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub production_id: Option<ProductionId>,
     pub name: Cow<'a, str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub venue: Option<Cow<'a, str>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub city: Option<Cow<'a, str>>,
     /// The street address of the venue.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub address: Option<Cow<'a, str>>,
     /// The IANA name of the venue's time zone.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<Cow<'a, str>>,
-    #[schema(value_type = Time)]
     pub starts_at: Rfc3339,
     /// Tickets admit until then, and once a day if the show lasts more than 24 hours.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub ends_at: Option<Rfc3339>,
     /// The first 32 days of a show that lasts more than 24 hours. Omitted in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub day_times: Vec<DayView>,
     /// The most standing tickets on each day, in all categories together.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub capacity: Option<u32>,
     /// Present if buyers may pay by bank transfer.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub bank_transfer: Option<super::bank_transfers::BankTermsView>,
     /// Present if no buyer can use `bankTransfer` at the moment. Omitted in lists.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub bank_obstacle: Option<super::bank_transfers::BankObstacleName>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub doors_at: Option<Rfc3339>,
     /// If absent, the sale starts when the show is published.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub sale_starts_at: Option<Rfc3339>,
     /// If absent, the sale ends when the show starts.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub sale_ends_at: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub closed: Option<SaleClosed>,
     /// `true` while orders need a pass from the show's waiting room.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -142,50 +123,34 @@ pub struct ShowView<'a> {
     #[schema(required = false)]
     pub accepts_codes: bool,
     /// Present if the request's `code` is that of a discount for this show.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub discount: Option<super::discounts::ShowDiscountView>,
     /// The currency of `lowestPrice`, and of all categories.
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     /// The lowest price of an available ticket that needs no code or entitlement. Absent if none is available.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub lowest_price: Option<Price>,
     /// Add-ons are not in these three numbers. Under a `capacity`, this is how many tickets can be sold together.
     pub free: u32,
     pub locked: u32,
     pub sold: u32,
     /// Only for open shows in the list of `seller=me`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub own: Option<OwnStock>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub organiser_id: Option<UserId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub organiser_name: Option<Cow<'a, str>>,
     /// Present if the organiser has a profile. Lists do not have it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub seller: Option<crate::model::organisers::SellerView>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<Cow<'a, str>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub refund_rule: Option<Cow<'a, str>>,
     /// Buyers may request a refund until then. If absent, there is no deadline.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub refunds_end_at: Option<Rfc3339>,
     /// If absent, transfers and resale end when the show starts.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub transfers_end_at: Option<Rfc3339>,
     pub resale_allowed: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub moved: Option<MoveView<'a>>,
     /// The maximum number of tickets that one buyer may have locked or bought. Open shows have no limit.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub tickets_per_buyer_max: Option<u32>,
     /// Present and true if neither guests nor accounts with an unverified email address may buy.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub requires_verified_account: Option<bool>,
     /// `true` if the checkout asks for the buyer's name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -199,26 +164,19 @@ pub struct ShowView<'a> {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub hidden_questions: Vec<super::questions::QuestionView>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<PicturePaths>,
     /// The open show to which a seller last moved one of this open show's tickets.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub successor_id: Option<ShowId>,
     /// Omitted in lists.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub categories: Option<Vec<CategoryView<'a>>>,
     /// The sections of the seating plan, in its order. Only `GET` of one show has them.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub sections: Option<Vec<Cow<'a, str>>>,
     /// `false` if buyers see no other date of its production, or of an open show's name. Only `GET` of one show has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub other_dates: Option<bool>,
     /// `false` if nobody resells a ticket for it. Only `GET` of one show has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub resale_offers: Option<bool>,
     /// The tax rate of its new categories, in percent. Absent if it is 0.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_rate: Option<String>,
     /// After a change with `allDates`: the dates that have kept a value of their own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -227,6 +185,7 @@ pub struct ShowView<'a> {
 }
 
 /// One stock of an organised show, with its prices.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Category)]
 #[serde(rename_all = "camelCase")]
@@ -239,15 +198,11 @@ pub struct CategoryView<'a> {
     /// `false`: standing.
     pub seated: bool,
     /// The standard price.
-    #[schema(value_type = Amount)]
     pub price: Price,
     /// `price` after the discount of the request's `code`. Absent if that does not lower it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub discounted_price: Option<Price>,
     pub prices: Vec<NamedPriceView<'a>>,
     /// The price of the next ticket. Absent if the category sells only by code.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub current_price: Option<CurrentPriceView<'a>>,
     /// The prices that follow in turn when the current one has no tickets left, also within one order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -255,28 +210,20 @@ pub struct CategoryView<'a> {
     pub next_prices: Vec<CurrentPriceView<'a>>,
     pub capacity: u32,
     /// The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<u32>>,
     /// An add-on's own limit for each buyer. If absent, the show's applies.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub tickets_per_buyer_max: Option<u32>,
     /// In a show: the limit for each buyer that applies to an add-on.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub buyer_limit: Option<u32>,
     /// Present if an add-on's sale has an end of its own.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub sale_ends_at: Option<Rfc3339>,
     /// Present and true if its last day or its own sale is over. Only the box office still sells it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<bool>,
     /// The tickets that can be locked now. The show's `capacity` may lower it.
     pub free: u32,
     /// If it shares the show's `capacity`: the tickets that would be free if all of the show's locks ended.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub unsold: Option<u32>,
     /// In a show with `bankTransfer`: how many more of its tickets may await one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub bank_transfers_left: Option<u32>,
     pub locked: u32,
     pub sold: u32,
@@ -285,13 +232,10 @@ pub struct CategoryView<'a> {
     /// The number of parties on the waiting list.
     pub waiting: u32,
     /// Present and true if only buyers who name the category get its tickets, as for wheelchair spaces.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub by_name_only: Option<bool>,
     /// The tax that its prices include, in percent, such as `"7.7"`. Absent if it is 0.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_rate: Option<String>,
     /// Present and true if it is hidden, and sells only at its prices with codes.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub code_only: Option<bool>,
     /// After a change with `allDates`: the dates that have kept a value of their own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -311,7 +255,6 @@ pub struct PartyView {
     pub category_id: CategoryId,
     pub category_name: String,
     pub quantity: u32,
-    #[schema(value_type = Time)]
     pub joined_at: Rfc3339,
 }
 

@@ -6,17 +6,16 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{Amount, CurrencyCode, Time};
+use crate::wire::shapes::CurrencyCode;
 
 /// The sales and refunds in one currency. A refund is booked when it is made, not at the time of its sale, so the
 /// numbers for a span of time can be negative. Decimal amounts are then absent.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Takings)]
 #[serde(rename_all = "camelCase")]
 pub struct TakingsView {
     /// The start of the day or hour, in a list over time.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub from: Option<Rfc3339>,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
@@ -24,17 +23,12 @@ pub struct TakingsView {
     pub sales: u64,
     /// The number of those that were fully refunded.
     pub sales_refunded: i64,
-    #[schema(value_type = Amount)]
     pub sold: Price,
     pub sold_minor: u64,
     /// Refunds, lost disputes, and payments that were never captured.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub refunded: Option<Price>,
     pub refunded_minor: i64,
     /// The net amount, before the provider's fees.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub earned: Option<Price>,
     pub earned_minor: i64,
     /// The number of sales that a resale below their price has replaced, so they are not in `salesRefunded`. Absent if
@@ -79,7 +73,6 @@ pub struct RefundSumsView {
 #[serde(rename_all = "camelCase")]
 pub struct RefundSumView {
     pub refunds: u64,
-    #[schema(value_type = Amount)]
     pub amount: Price,
     pub amount_minor: u64,
 }

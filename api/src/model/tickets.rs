@@ -12,10 +12,11 @@ use utoipa::ToSchema;
 
 use crate::model::days::DayView;
 use crate::model::payouts::DeliveryName;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 use crate::wire::statuses;
 
 /// A ticket.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Ticket)]
 #[serde(rename_all = "camelCase")]
@@ -23,12 +24,10 @@ pub struct TicketView<'a> {
     #[schema(value_type = EntityId)]
     pub id: TicketId,
     pub title: Cow<'a, str>,
-    #[schema(value_type = Amount)]
     pub price: Price,
     #[schema(value_type = EntityId)]
     pub user_id: UserId,
     pub version: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub order_id: Option<OrderId>,
     /// `available`, `locked`, `offered` to the next in line, `sold` or `withdrawn`.
@@ -37,81 +36,54 @@ pub struct TicketView<'a> {
     /// Buyers in the line for it.
     pub line_length: u32,
     /// The end of the current lock or offer, unless it is extended. Omitted in lists.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub reserved_until: Option<Rfc3339>,
     /// The seconds until then, by ledger time.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reserved_for_seconds: Option<u64>,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     pub price_version: u64,
     /// The version at the last correction of a sold ticket's details; 0 without one.
     pub details_version: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub next_price: Option<Price>,
     /// The seller's own id of the ticket. Only the seller sees it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub external_id: Option<Cow<'a, str>>,
     /// Absent if the ticket has no event name or no start.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub show_id: Option<ShowId>,
     /// Present for the tickets of organised shows.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub category_id: Option<CategoryId>,
     /// The reseller's ticket, if this one was listed in a resale. `userId` is the seller of both.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub resale_of: Option<TicketId>,
     /// The ticket that has taken this one's seat in a resale. This one is retired permanently.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub resold_as: Option<TicketId>,
     /// `true`: nobody can buy the ticket, because its seller is banned or erased. Only `GET` of one ticket has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub seller_gone: Option<bool>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub event_name: Option<Cow<'a, str>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub venue: Option<Cow<'a, str>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub section: Option<Cow<'a, str>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub row: Option<Cow<'a, str>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub seat: Option<Cow<'a, str>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub starts_at: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub sale_ends_at: Option<Rfc3339>,
     /// The numbers of its show's days on which it admits. Absent for all days, and empty for an add-on.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<u32>>,
     /// The dates and times of those days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub day_times: Vec<DayView>,
     /// The IANA name of the venue's time zone.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<Cow<'a, str>>,
     /// `true`: the ticket stays on sale after its event has begun.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub sells_after_start: Option<bool>,
     /// `true`: nobody can lock the ticket any more. `saleEndsAt` has passed, or the event has begun.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub sale_ended: Option<bool>,
     /// `true`: the ticket is off sale because it was refunded.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub refunded: Option<bool>,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
     /// Absent for a ticket of an organised show.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub delivery: Option<DeliveryName>,
 }
 
@@ -123,7 +95,6 @@ pub struct ChangeView {
     pub version: u64,
     pub event: Cow<'static, str>,
     pub log_index: u64,
-    #[schema(value_type = Time)]
     pub time: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::seat::SeatView;
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// The status of a transfer. Only `offered` changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -43,6 +43,7 @@ pub struct OfferedTicket<'a> {
 }
 
 /// A transfer of tickets to the first user who presents its link.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = Transfer)]
 #[serde(rename_all = "camelCase")]
@@ -51,19 +52,14 @@ pub struct TransferView<'a> {
     pub id: TransferId,
     pub status: Status,
     /// Absent if the caller has neither sent nor accepted it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
-    #[schema(value_type = Time)]
     pub expires_at: Rfc3339,
     pub tickets: Vec<OfferedTicket<'a>>,
     /// The email address to which the link is sent. Only the sender of an open transfer sees it, as with the next two.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<Cow<'a, str>>,
     /// Whoever has it can take the tickets.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
     /// The page at which they are accepted, with the token.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub link: Option<String>,
     /// In the response to an offer with `email`: no email is sent, because the sender has used today's invitations.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

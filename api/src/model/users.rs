@@ -8,7 +8,7 @@ use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = OwnAccount)]
@@ -21,7 +21,6 @@ pub struct AccountView<'a> {
     pub verified: bool,
     /// Any of `buyer`, `seller`, `operator-read` and `operator-admin`.
     pub roles: Vec<Cow<'static, str>>,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
     pub version: u64,
 }
@@ -32,12 +31,9 @@ pub struct AccountView<'a> {
 pub struct SessionView {
     #[schema(value_type = EntityId)]
     pub id: SessionId,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
     /// When it was last used, to within half of a token's lifetime.
-    #[schema(value_type = Time)]
     pub refreshed_at: Rfc3339,
-    #[schema(value_type = Time)]
     pub expires_at: Rfc3339,
     /// The client that signed in, such as `Firefox on Linux`; empty if unknown.
     pub device: String,
@@ -58,6 +54,7 @@ pub enum VersionName {
 holdfast_events::same_variants!(ApiVersion => VersionName: V0_3, V0_4);
 
 /// An API key of the caller.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = ApiKey)]
 #[serde(rename_all = "camelCase")]
@@ -66,18 +63,14 @@ pub struct KeyView<'a> {
     pub id: ApiKeyId,
     pub name: Cow<'a, str>,
     /// The only organiser for whom the key acts. A key from before cluster version 8 follows its user's workplace.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub organiser_id: Option<UserId>,
     /// Any of `read`, `sell` and `buy`.
     pub scopes: Vec<Cow<'static, str>>,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
     /// The version to which the key is pinned. With `0.3`, its requests get 400 until it is unpinned.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub api_version: Option<VersionName>,
     /// The token for `Authorization: Bearer`. Only the response that creates the key has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
 }
 

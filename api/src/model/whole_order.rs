@@ -28,16 +28,15 @@ pub struct OrderEmail {
 }
 
 /// An order with all its parts, as they were at one log index.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = WholeOrder)]
 #[serde(rename_all = "camelCase")]
 pub struct WholeOrder<'a> {
     pub order: OrderView<'a>,
     /// The show that all its tickets are for.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub show: Option<ShowView<'a>>,
     /// Its last payment.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub payment: Option<PaymentView<'a>>,
     /// Its payments whose money has bought nothing and goes back. `payment` can be one of them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -57,10 +56,8 @@ pub struct WholeOrder<'a> {
     /// The ways in which it can be paid. Give this list to Stripe's form as `allowedPaymentMethodTypes`.
     pub payment_methods: Vec<String>,
     /// Present while it is unpaid and its show has terms for bank transfers, until one is requested.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub bank_offer: Option<BankOfferView>,
     /// Present while it waits for a bank transfer.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub payment_request: Option<PaymentRequestView>,
     /// The total in Stripe's units, which are not always the currency's minor units. Give it to Stripe's form as `amount`.
     pub card_amount: u64,
@@ -74,7 +71,6 @@ pub struct WholeOrder<'a> {
     pub includes_tax: bool,
     /// While it is unpaid: one of the buyer's last orders that has expired, and that its open payment may still complete.
     /// Absent if no lock of theirs has expired since their last purchase.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub pending_order_id: Option<OrderId>,
 }

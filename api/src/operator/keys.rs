@@ -17,7 +17,7 @@ use crate::extract::precondition;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::wire::error::ApiError;
 use crate::wire::headers::{json, no_content};
-use crate::wire::shapes::{IfMatchParam, Time};
+use crate::wire::shapes::IfMatchParam;
 
 /// The public key of a service.
 #[derive(Serialize, ToSchema)]
@@ -29,7 +29,6 @@ struct KeyView {
     service: &'static str,
     /// Ed25519, base64url.
     public_key: String,
-    #[schema(value_type = Time)]
     registered_at: Rfc3339,
 }
 

@@ -7,8 +7,6 @@ use holdfast_ledger::entities::{PaymentMethod, PaymentMethods};
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::app::{App, Reading};
 use crate::extract::body::JsonBody;
@@ -16,7 +14,7 @@ use crate::extract::idempotency;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::model::payments::PaymentMethodsView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
@@ -37,20 +35,18 @@ pub async fn show_methods(State(app): State<App>, _: OperatorReader) -> Result<R
     Ok(respond(&app.read(Consistency::Linearizable, query::payment_methods).await?))
 }
 
-/// The values to change. An omitted one stays.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = PaymentMethodsChange, example = json!({"methods": ["card", "paypal", "ideal"]}))]
-#[serde(rename_all = "camelCase")]
-struct ChangeBody<'a> {
-    /// `card`, and any of `paypal`, `klarna`, `revolut_pay`, `satispay` and `mobilepay`, which hold the money as a card
-    /// does, and of `ideal`, `bancontact`, `eps`, `p24`, `twint`, `wero`, `bizum` and `mb_way`, which take it at once.
-    #[serde(borrow)]
-    #[schema(value_type = Option<Vec<String>>)]
-    methods: Raw<'a>,
-    /// 150 by default, because most methods refund for only 180 days. `null`: no limit.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>, maximum = 3_650)]
-    days_ahead_max: Raw<'a>,
+request! {
+    /// The values to change. An omitted one stays.
+    #[schema(as = PaymentMethodsChange, example = json!({"methods": ["card", "paypal", "ideal"]}))]
+    #[serde(rename_all = "camelCase")]
+    struct ChangeBody<'a> {
+        /// `card`, and any of `paypal`, `klarna`, `revolut_pay`, `satispay` and `mobilepay`, which hold the money as a card
+        /// does, and of `ideal`, `bancontact`, `eps`, `p24`, `twint`, `wero`, `bizum` and `mb_way`, which take it at once.
+        methods: Option<Vec<String>>,
+        /// 150 by default, because most methods refund for only 180 days. `null`: no limit.
+        #[schema(maximum = 3_650)]
+        days_ahead_max: Change<u32>,
+    }
 }
 
 impl Members for ChangeBody<'_> {}

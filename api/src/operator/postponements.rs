@@ -7,7 +7,7 @@ use holdfast_ledger::id::ShowId;
 use holdfast_ledger::outcome::{Field, Refusal, Reply};
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::App;
@@ -15,21 +15,20 @@ use crate::extract::body::JsonBody;
 use crate::extract::roles::Operator;
 use crate::extract::{PathText, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Members, Raw, path_id};
+use crate::wire::fields::{self, Members, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{Problem, Time};
 
 /// The most commands of one request. Each moves up to 32 tickets.
 const COMMANDS_MAX: usize = 64;
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Postponement, example = json!({"startsAt": "2031-04-17T19:30:00Z"}))]
-#[serde(rename_all = "camelCase")]
-pub struct PostponementBody<'a> {
-    /// In the future, and later than the present start.
-    #[serde(borrow)]
-    #[schema(value_type = Time)]
-    starts_at: Raw<'a>,
+request! {
+    #[schema(as = Postponement, example = json!({"startsAt": "2031-04-17T19:30:00Z"}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct PostponementBody<'a> {
+        /// In the future, and later than the present start.
+        starts_at: Required<Time>,
+    }
 }
 
 impl Members for PostponementBody<'_> {}

@@ -8,9 +8,7 @@ use holdfast_ledger::entities::{ShopSetting, ShopSettings};
 use holdfast_ledger::limits::CORS_ORIGINS_MAX;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
 use serde_json::value::RawValue;
-use utoipa::ToSchema;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
@@ -18,7 +16,7 @@ use crate::extract::idempotency;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::model::operator::settings::ShopSettingsView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw, array, given, text};
+use crate::wire::fields::{FieldErrors, Members, array, request, text};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
@@ -47,29 +45,19 @@ pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response,
     Ok(respond(&app, &app.read(Consistency::Linearizable, Ledger::shop_settings).await?))
 }
 
-/// The settings to change. An omitted one keeps its value, and `null` or an empty one removes it.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ShopSettingsChange)]
-#[serde(rename_all = "camelCase")]
-struct ChangeBody<'a> {
-    #[serde(borrow, default, deserialize_with = "given")]
-    #[schema(value_type = Option<String>)]
-    public_url: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "given")]
-    #[schema(value_type = Option<String>)]
-    stripe_publishable_key: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "given")]
-    #[schema(value_type = Option<String>)]
-    help_address: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "given")]
-    #[schema(value_type = Option<String>)]
-    terms_url: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "given")]
-    #[schema(value_type = Option<String>)]
-    privacy_url: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "given")]
-    #[schema(value_type = Option<Vec<String>>, max_items = 64)]
-    cors_origins: Raw<'a>,
+request! {
+    /// The settings to change. An omitted one keeps its value, and `null` or an empty one removes it.
+    #[schema(as = ShopSettingsChange)]
+    #[serde(rename_all = "camelCase")]
+    struct ChangeBody<'a> {
+        public_url: Change<String>,
+        stripe_publishable_key: Change<String>,
+        help_address: Change<String>,
+        terms_url: Change<String>,
+        privacy_url: Change<String>,
+        #[schema(max_items = 64)]
+        cors_origins: Change<Vec<String>>,
+    }
 }
 
 impl Members for ChangeBody<'_> {}

@@ -26,7 +26,7 @@ use crate::model::operator::accounts::AccountView;
 use crate::routes::users::{check_older_forms, email_refused, new_email};
 use crate::wire::choices;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{FieldErrors, Members, path_id, request};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
 
@@ -203,13 +203,12 @@ pub async fn set_roles(
     act(&app, operator, &headers, user, Command::SetRoles { user, roles }).await
 }
 
-/// The corrected email address of an account.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = CorrectedEmail)]
-struct EmailBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    email: Raw<'a>,
+request! {
+    /// The corrected email address of an account.
+    #[schema(as = CorrectedEmail)]
+    struct EmailBody<'a> {
+        email: Required<String>,
+    }
 }
 
 impl Members for EmailBody<'_> {}

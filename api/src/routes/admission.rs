@@ -15,7 +15,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
@@ -26,9 +26,9 @@ use crate::extract::{PathText, idempotency};
 use crate::routes::charge_back::is_charged_back;
 use crate::wire::error::code_groups::ENDED_ORDERS;
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
-use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
+use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
@@ -43,24 +43,21 @@ pub fn routes() -> ApiRoutes {
         .original()
 }
 
-/// The ticket's order, and the gate.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewAdmission)]
-struct AdmitBody<'a> {
-    /// The order id in the signed ticket.
-    #[serde(borrow, rename = "orderId")]
-    #[schema(value_type = EntityId)]
-    order_id: Raw<'a>,
-    /// The name of the gate, up to 40 characters. A later check of the ticket shows it.
-    #[schema(value_type = Option<String>)]
-    gate: Raw<'a>,
-    /// The issue in the signed ticket. Without it, a transferred ticket is rejected.
-    #[schema(value_type = Option<u32>)]
-    issue: Raw<'a>,
-    /// Admits a day ticket on a day that it does not name.
-    #[serde(rename = "anyDay")]
-    #[schema(value_type = Option<bool>)]
-    any_day: Raw<'a>,
+request! {
+    /// The ticket's order, and the gate.
+    #[schema(as = NewAdmission)]
+    struct AdmitBody<'a> {
+        /// The order id in the signed ticket.
+        #[serde(rename = "orderId")]
+        order_id: Required<EntityId>,
+        /// The name of the gate, up to 40 characters. A later check of the ticket shows it.
+        gate: Option<String>,
+        /// The issue in the signed ticket. Without it, a transferred ticket is rejected.
+        issue: Option<u32>,
+        /// Admits a day ticket on a day that it does not name.
+        #[serde(rename = "anyDay")]
+        any_day: Option<bool>,
+    }
 }
 
 impl Members for AdmitBody<'_> {}
@@ -89,7 +86,6 @@ struct AdmissionView<'a> {
     ticket_id: TicketId,
     #[schema(value_type = EntityId)]
     order_id: OrderId,
-    #[schema(value_type = Time)]
     admitted_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     gate: Option<&'a str>,

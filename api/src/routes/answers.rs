@@ -12,9 +12,7 @@ use holdfast_ledger::query::{self, AnsweredSlot};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
 use serde_json::value::RawValue;
-use utoipa::ToSchema;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
@@ -24,7 +22,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
 use crate::model::questions::{AnswerValue, AnswerView, AnsweredTicket};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -35,21 +33,18 @@ pub fn routes() -> ApiRoutes {
         .errors(&["answers_closed answers_required order_cancelled order_expired"])
 }
 
-/// An answer to one question.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewAnswer, example = json!({"questionId": "meal", "ticketId": "000000000000000100000000", "value": "Fish"}))]
-#[serde(rename_all = "camelCase")]
-pub struct AnswerBody<'a> {
-    /// `name` always means the question for the buyer's name.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    question_id: Raw<'a>,
-    /// For a question that is asked for each ticket.
-    #[schema(value_type = Option<EntityId>)]
-    ticket_id: Raw<'a>,
-    /// `null`, `false` or an empty string removes the answer.
-    #[schema(value_type = Option<AnswerValue>)]
-    value: Raw<'a>,
+request! {
+    /// An answer to one question.
+    #[schema(as = NewAnswer, example = json!({"questionId": "meal", "ticketId": "000000000000000100000000", "value": "Fish"}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct AnswerBody<'a> {
+        /// `name` always means the question for the buyer's name.
+        question_id: Required<String>,
+        /// For a question that is asked for each ticket.
+        ticket_id: Option<EntityId>,
+        /// `null`, `false` or an empty string removes the answer.
+        value: Option<AnswerValue>,
+    }
 }
 
 impl Members for AnswerBody<'_> {

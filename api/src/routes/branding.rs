@@ -22,7 +22,7 @@ use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency, language};
 use crate::model::organisers::{LogoView, SellersName};
 use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, text};
+use crate::wire::fields::{FieldErrors, Members, Raw, changed, request, text};
 use crate::wire::headers::{RESOURCE_POLICY, json, marked};
 use crate::wire::shapes::{File, IdempotencyParam, Problem};
 
@@ -40,32 +40,28 @@ pub fn routes() -> ApiRoutes {
 }
 
 /// The shop's branding.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = Branding)]
 struct BrandingView {
     name: String,
     version: u64,
     /// The colour that the operator chose, as `#rrggbb`. Use `accent` for display.
-    #[serde(skip_serializing_if = "Option::is_none")]
     colour: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     accent: Option<AccentView>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     logo: Option<LogoView>,
     /// Present if only approved accounts sell in the shop.
-    #[serde(skip_serializing_if = "Option::is_none")]
     sellers: Option<SellersName>,
     /// The languages that are turned on, the default first. Absent: English.
-    #[serde(skip_serializing_if = "Option::is_none")]
     languages: Option<Vec<String>>,
     /// The page that names the shop's operator. Every footer links to it.
-    #[serde(rename = "legalNoticeUrl", skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "legalNoticeUrl")]
     legal_notice_url: Option<String>,
     /// The key for Stripe's card form. Absent if the shop has none, and in the response to a change.
-    #[serde(rename = "stripePublishableKey", skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "stripePublishableKey")]
     stripe_publishable_key: Option<String>,
     /// The address at which buyers reach the shop, with which links begin. Absent in the response to a change.
-    #[serde(rename = "publicUrl", skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "publicUrl")]
     public_url: Option<String>,
 }
 
@@ -157,25 +153,20 @@ pub(super) async fn respond_with_logo(
     Ok((headers, picture.0).into_response())
 }
 
-/// The shop's name, colour, languages and legal notice. `null` restores a member's default.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = BrandingChange)]
-struct BrandingBody<'a> {
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>, max_length = 60)]
-    name: Raw<'a>,
-    /// `#rrggbb` or `#rgb`.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    colour: Raw<'a>,
-    /// Language tags, such as `["de", "en"]`. The first is the default.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<String>>)]
-    languages: Raw<'a>,
-    /// A page that begins with `https://`.
-    #[serde(borrow, default, rename = "legalNoticeUrl", deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    legal_notice_url: Raw<'a>,
+request! {
+    /// The shop's name, colour, languages and legal notice. `null` restores a member's default.
+    #[schema(as = BrandingChange)]
+    struct BrandingBody<'a> {
+        #[schema(max_length = 60)]
+        name: Change<String>,
+        /// `#rrggbb` or `#rgb`.
+        colour: Change<String>,
+        /// Language tags, such as `["de", "en"]`. The first is the default.
+        languages: Change<Vec<String>>,
+        /// A page that begins with `https://`.
+        #[serde(rename = "legalNoticeUrl")]
+        legal_notice_url: Change<String>,
+    }
 }
 
 impl Members for BrandingBody<'_> {}

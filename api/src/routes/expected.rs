@@ -3,30 +3,25 @@
 use holdfast_ledger::command::Expected;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::extract::body::JsonBody;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 use crate::wire::shapes::{Amount, EntityId};
 
-/// The tickets and the money that the caller saw before an action. If a member differs now, or the action has no such
-/// value, the response is 409 `not_as_expected`, and nothing changes. Requires cluster version 12.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Expected)]
-#[serde(rename_all = "camelCase")]
-pub struct ExpectedBody<'a> {
-    /// For an action on tickets, the sum of their `refundable`. Otherwise the money that is owed, due or recorded.
-    #[serde(borrow)]
-    #[schema(value_type = Option<Amount>)]
-    amount: Raw<'a>,
-    /// The tickets that the action concerns and that have no `refund`, in any order.
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    ticket_ids: Raw<'a>,
-    /// Their number. For a cancellation, `soldTickets` of its dry run.
-    #[schema(value_type = Option<u32>)]
-    ticket_count: Raw<'a>,
+request! {
+    /// The tickets and the money that the caller saw before an action. If a member differs now, or the action has no such
+    /// value, the response is 409 `not_as_expected`, and nothing changes. Requires cluster version 12.
+    #[schema(as = Expected)]
+    #[serde(rename_all = "camelCase")]
+    pub struct ExpectedBody<'a> {
+        /// For an action on tickets, the sum of their `refundable`. Otherwise the money that is owed, due or recorded.
+        amount: Option<Amount>,
+        /// The tickets that the action concerns and that have no `refund`, in any order.
+        ticket_ids: Option<Vec<EntityId>>,
+        /// Their number. For a cancellation, `soldTickets` of its dry run.
+        ticket_count: Option<u32>,
+    }
 }
 
 impl Members for ExpectedBody<'_> {}
@@ -51,13 +46,12 @@ pub fn read_expected(raw: Raw<'_>) -> Result<Expected, ApiError> {
     errors.settle(expected)
 }
 
-/// The body of an action that has no other member.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Action)]
-pub struct ActionBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = Option<ExpectedBody>)]
-    expected: Raw<'a>,
+request! {
+    /// The body of an action that has no other member.
+    #[schema(as = Action)]
+    pub struct ActionBody<'a> {
+        expected: Option<ExpectedBody>,
+    }
 }
 
 impl Members for ActionBody<'_> {}

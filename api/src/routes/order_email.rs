@@ -29,7 +29,7 @@ use crate::model::orders::EmailKind;
 use crate::model::whole_order::OrderEmail;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{FieldErrors, Members, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam};
 
@@ -81,11 +81,10 @@ async fn respond(app: &App, caller: &Caller, id: OrderId, freshness: Consistency
     Ok(json(StatusCode::OK, &email, seen.index))
 }
 
-#[derive(Deserialize, ToSchema)]
-struct OrderEmailChange<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    email: Raw<'a>,
+request! {
+    struct OrderEmailChange<'a> {
+        email: Required<String>,
+    }
 }
 
 impl Members for OrderEmailChange<'_> {

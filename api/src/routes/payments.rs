@@ -24,10 +24,8 @@ use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use holdfast_raft::state::RowWatch;
 use http::{HeaderMap, StatusCode, header};
-use serde::Deserialize;
 use std::borrow::Cow;
 use tokio::time::{Instant, sleep_until};
-use utoipa::ToSchema;
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
@@ -43,7 +41,7 @@ use crate::routes::users;
 use crate::wire::cards;
 use crate::wire::error::code_groups::ENDED_ORDERS;
 use crate::wire::error::{ApiError, payment_refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfNoneMatchParam, Problem};
 
@@ -52,27 +50,23 @@ const RETRY_AFTER_S: u64 = 2;
 /// The original application's message.
 const BAD_VALUE: &str = "Invalid value";
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewPayment, example = json!({"orderId": "000000000000000100000000", "token": "tok_visa"}))]
-struct PayBody<'a> {
-    /// A confirmation token of Stripe's form (`ctoken_`), or a card's token (`pm_` or `tok_`). Not needed if the order's total is 0.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    token: Raw<'a>,
-    /// The email address to which a guest's tickets are sent. A guest must give it with their first payment.
-    #[schema(value_type = Option<String>)]
-    email: Raw<'a>,
-    #[serde(borrow, rename = "orderId")]
-    #[schema(value_type = EntityId)]
-    order_id: Raw<'a>,
-    /// The page to which the buyer returns after a 3-D Secure challenge. Its origin must be one of the shop's
-    /// `corsOrigins`, or the shop's own. Default: the order's page in the shop.
-    #[serde(borrow, rename = "returnUrl")]
-    #[schema(value_type = Option<String>, format = "uri", max_length = 2_000)]
-    return_url: Raw<'a>,
-    /// Answers to the show's questions, which are set first.
-    #[schema(value_type = Option<Vec<AnswerBody>>)]
-    answers: Raw<'a>,
+request! {
+    #[schema(as = NewPayment, example = json!({"orderId": "000000000000000100000000", "token": "tok_visa"}))]
+    struct PayBody<'a> {
+        /// A confirmation token of Stripe's form (`ctoken_`), or a card's token (`pm_` or `tok_`). Not needed if the order's total is 0.
+        token: Option<String>,
+        /// The email address to which a guest's tickets are sent. A guest must give it with their first payment.
+        email: Option<String>,
+        #[serde(rename = "orderId")]
+        order_id: Required<EntityId>,
+        /// The page to which the buyer returns after a 3-D Secure challenge. Its origin must be one of the shop's
+        /// `corsOrigins`, or the shop's own. Default: the order's page in the shop.
+        #[serde(rename = "returnUrl")]
+        #[schema(format = "uri", max_length = 2_000)]
+        return_url: Option<String>,
+        /// Answers to the show's questions, which are set first.
+        answers: Option<Vec<AnswerBody>>,
+    }
 }
 
 impl Members for PayBody<'_> {}

@@ -1,31 +1,25 @@
 //! The body of a refund, by an operator or by an organiser.
 
 use holdfast_ledger::command::{Expected, RefundPart};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::extract::body::JsonBody;
 use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::refund_requests::ticket_ids;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Members, Raw};
+use crate::wire::fields::{self, Members, request};
 use crate::wire::shapes::{Amount, EntityId};
 
-/// The part of an order to refund. Without `ticketIds` and `amount`, all that is left is refunded.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = RefundPart)]
-#[serde(rename_all = "camelCase")]
-pub struct RefundBody<'a> {
-    /// Refunds what is left of these tickets' prices, and takes them back.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    ticket_ids: Raw<'a>,
-    /// Refunds this amount. The tickets stay valid, unless it is all that is left.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Amount>)]
-    amount: Raw<'a>,
-    #[schema(value_type = Option<ExpectedBody>)]
-    expected: Raw<'a>,
+request! {
+    /// The part of an order to refund. Without `ticketIds` and `amount`, all that is left is refunded.
+    #[schema(as = RefundPart)]
+    #[serde(rename_all = "camelCase")]
+    pub struct RefundBody<'a> {
+        /// Refunds what is left of these tickets' prices, and takes them back.
+        ticket_ids: Change<Vec<EntityId>>,
+        /// Refunds this amount. The tickets stay valid, unless it is all that is left.
+        amount: Change<Amount>,
+        expected: Option<ExpectedBody>,
+    }
 }
 
 impl Members for RefundBody<'_> {}

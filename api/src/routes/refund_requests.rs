@@ -11,8 +11,6 @@ use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::{ORDER_TICKETS_MAX, REASON_CHARS_MAX};
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
@@ -24,7 +22,7 @@ use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::orders::respond;
 use crate::wire::cards;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::marked;
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -37,16 +35,14 @@ pub fn routes() -> ApiRoutes {
         .original()
 }
 
-/// The reason for which a buyer gets no money.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Reason)]
-pub struct ReasonBody<'a> {
-    /// Up to 500 characters.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    reason: Raw<'a>,
-    #[schema(value_type = Option<ExpectedBody>)]
-    expected: Raw<'a>,
+request! {
+    /// The reason for which a buyer gets no money.
+    #[schema(as = Reason)]
+    pub struct ReasonBody<'a> {
+        /// Up to 500 characters.
+        reason: Required<String>,
+        expected: Option<ExpectedBody>,
+    }
 }
 
 impl Members for ReasonBody<'_> {}
@@ -77,19 +73,16 @@ fn read_reason(raw: Raw<'_>) -> Result<String, ApiError> {
     errors.settle(Some(reason))
 }
 
-/// A refund request.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewRefundRequest)]
-#[serde(rename_all = "camelCase")]
-struct RequestBody<'a> {
-    /// Up to 500 characters.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    reason: Raw<'a>,
-    /// Default: all tickets that can be refunded.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    ticket_ids: Raw<'a>,
+request! {
+    /// A refund request.
+    #[schema(as = NewRefundRequest)]
+    #[serde(rename_all = "camelCase")]
+    struct RequestBody<'a> {
+        /// Up to 500 characters.
+        reason: Option<String>,
+        /// Default: all tickets that can be refunded.
+        ticket_ids: Change<Vec<EntityId>>,
+    }
 }
 
 impl Members for RequestBody<'_> {}

@@ -29,7 +29,7 @@ use crate::model::takings::{RefundSumView, RefundSumsView, ShowMoneyView, Taking
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::{EntityId, Problem, Time};
+use crate::wire::shapes::{EntityId, Problem};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 /// How far back the shop's takings are added up, in days.
@@ -74,20 +74,16 @@ impl TakingsView {
 }
 
 /// A seller's takings in one show.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = ShowTakings)]
 #[serde(rename_all = "camelCase")]
 struct ShowTakingsView<'a> {
     /// Absent for the tickets that belong to no show, like the next three members.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     show_id: Option<ShowId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     event_name: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     starts_at: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     time_zone: Option<&'a str>,
     #[serde(flatten)]
     takings: TakingsView,

@@ -26,7 +26,7 @@ use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
-use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
+use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 use crate::wire::statuses;
 
 pub fn routes() -> ApiRoutes {
@@ -62,22 +62,18 @@ struct PlaceView<'a> {
     /// Buyers in the line.
     line_length: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     joined_at: Option<Rfc3339>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     offered_until: Option<Rfc3339>,
     /// By ledger time.
     #[serde(skip_serializing_if = "Option::is_none")]
     offer_expires_in_seconds: Option<u64>,
     /// The end of the current lock or offer on the ticket, unless it is extended.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     reserved_until: Option<Rfc3339>,
     /// The seconds until then, by ledger time.
     #[serde(skip_serializing_if = "Option::is_none")]
     reserved_for_seconds: Option<u64>,
-    #[schema(value_type = Time)]
     server_time: Rfc3339,
 }
 

@@ -21,9 +21,9 @@ use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::routes::users::{Reach, Subject, guest_link, mailed_link};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::{json, no_content};
-use crate::wire::shapes::{EntityId, IfMatchParam, Time};
+use crate::wire::shapes::{EntityId, IfMatchParam};
 
 /// `GET /api/services/orders/:id`: returns one order.
 #[utoipa::path(
@@ -70,7 +70,6 @@ struct ContactView {
     language: Option<String>,
     /// Present if the user gets one summary a day of the sales after this time, in place of an email for each.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     sales_summary_since: Option<Rfc3339>,
 }
 
@@ -144,13 +143,12 @@ pub(super) async fn contact_for(
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 
-/// The request that the link is for.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = LinkRequest)]
-struct LinkBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = EntityId)]
-    request: Raw<'a>,
+request! {
+    /// The request that the link is for.
+    #[schema(as = LinkRequest)]
+    struct LinkBody<'a> {
+        request: Required<EntityId>,
+    }
 }
 
 /// A link to put in an email. Opening it confirms the recipient's request.
@@ -161,7 +159,6 @@ struct LinkView {
     /// `reset` or `verify`.
     purpose: &'static str,
     url: String,
-    #[schema(value_type = Time)]
     expires_at: Rfc3339,
 }
 
@@ -225,9 +222,7 @@ struct WebhookView {
     disabled: bool,
     /// The event types to deliver. Empty means all.
     event_types: Vec<&'static str>,
-    #[schema(value_type = Time)]
     created_at: Rfc3339,
-    #[schema(value_type = Time)]
     updated_at: Rfc3339,
 }
 
@@ -279,13 +274,12 @@ pub async fn webhooks(
     Ok(json(StatusCode::OK, &views, seen.index))
 }
 
-/// The reason why a webhook is disabled.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = WebhookFailure)]
-struct DisableBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    reason: Raw<'a>,
+request! {
+    /// The reason why a webhook is disabled.
+    #[schema(as = WebhookFailure)]
+    struct DisableBody<'a> {
+        reason: Required<String>,
+    }
 }
 
 /// `POST /api/services/webhooks/:id/disable`: disables a webhook whose receiver has returned 410. An operator can

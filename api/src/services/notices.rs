@@ -15,9 +15,9 @@ use crate::extract::{Fresh, PathTexts, ReadQuery};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::Time;
 
 /// A job's message, and its show as it is now.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = Announcement)]
 #[serde(rename_all = "camelCase")]
@@ -29,16 +29,10 @@ struct AnnouncementView<'a> {
     name: &'a str,
     /// May be empty.
     venue: &'a str,
-    #[serde(skip_serializing_if = "Option::is_none")]
     time_zone: Option<&'a str>,
-    #[schema(value_type = Time)]
     starts_at: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     doors_at: Option<Rfc3339>,
     /// Until then, payers who bought before the last move are refunded on request.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     refunds_end_at: Option<Rfc3339>,
 }
 

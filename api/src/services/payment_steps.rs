@@ -5,31 +5,25 @@ use holdfast_events::wire::payments::steps::{self, Movements, ResultName, Step, 
 use holdfast_ledger::command::{ChargeReport, Command, RefundResult};
 use holdfast_ledger::entities::{Fence, LateMoney};
 use holdfast_ledger::id::PaymentId;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::extract::body::JsonBody;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Raw};
+use crate::wire::fields::{self, Raw, request};
 
-/// The details of a step. `intent` has `intentId`, `action` has `url`, and `authorized` has `fence` and optionally
-/// `intentId`, which is recorded first if the ledger lacks it. `declined` and `capture-failed` have `failure`, and
-/// `fault` has `reason`. `refund-result` has `refundId`, `attempt`, `result` (always `failed`) and `failure`.
-/// `movements` has the payment's `version`, and a `report` with the charge's `refunds` and `disputes`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = PaymentRecord)]
-pub(super) struct RecordBody<'a> {
-    #[serde(borrow, rename = "intentId")]
-    #[schema(value_type = Option<String>)]
-    intent_id: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    url: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    fence: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    failure: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    reason: Raw<'a>,
+request! {
+    /// The details of a step. `intent` has `intentId`, `action` has `url`, and `authorized` has `fence` and optionally
+    /// `intentId`, which is recorded first if the ledger lacks it. `declined` and `capture-failed` have `failure`, and
+    /// `fault` has `reason`. `refund-result` has `refundId`, `attempt`, `result` (always `failed`) and `failure`.
+    /// `movements` has the payment's `version`, and a `report` with the charge's `refunds` and `disputes`.
+    #[schema(as = PaymentRecord)]
+    pub(super) struct RecordBody<'a> {
+        #[serde(rename = "intentId")]
+        intent_id: Option<String>,
+        url: Option<String>,
+        fence: Option<String>,
+        failure: Option<String>,
+        reason: Option<String>,
+    }
 }
 
 pub(super) fn fence_text(fence: Fence) -> String {

@@ -20,7 +20,7 @@ use crate::extract::{PathText, QueryOf};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::{Amount, CurrencyCode, Time};
+use crate::wire::shapes::CurrencyCode;
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -34,26 +34,21 @@ pub struct SummaryQuery {
 #[schema(as = SalesSummary)]
 struct SummaryView<'a> {
     /// The time of the first sale.
-    #[schema(value_type = Time)]
     from: Rfc3339,
     lines: Vec<LineView<'a>>,
 }
 
 /// The sales of one show in one currency.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = SalesSummaryLine)]
 #[serde(rename_all = "camelCase")]
 struct LineView<'a> {
     /// The show. Absent in the line of all shows beyond the first 20.
-    #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     starts_at: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     time_zone: Option<&'a str>,
     tickets: u64,
-    #[schema(value_type = Amount)]
     amount: Price,
     #[schema(value_type = CurrencyCode)]
     currency: Currency,

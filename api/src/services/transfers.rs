@@ -20,16 +20,15 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 
 /// The data for the email about an open transfer.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct TransferInvitation {
     email: String,
     link: String,
     /// The sender's email address, if it is verified.
-    #[serde(skip_serializing_if = "Option::is_none")]
     sender_email: Option<String>,
     /// The address that the sender has given, if it is not verified.
-    #[serde(skip_serializing_if = "Option::is_none")]
     unverified_sender_email: Option<String>,
 }
 

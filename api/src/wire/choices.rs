@@ -42,6 +42,7 @@ choices! {
     StateOfPayments = ["open", "troubled"];
     StateTroubled = ["troubled"];
     StockStatus = ["available", "locked", "sold", "withdrawn", "kept_sold"];
+    DoubtTopic = ["barcode", "name", "date", "seat", "price", "unit", "columns", "new"];
     DateOrder = ["day", "month"];
     DecimalMark = ["point", "comma"];
 }

@@ -6,26 +6,23 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// How a list of sales compares with `expectedTickets` and `sampleBarcode`.
+#[serde_with::skip_serializing_none]
 #[derive(Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = SalesImportProof)]
 #[serde(rename_all = "camelCase")]
 pub struct ImportProof {
     /// The valid tickets of the file, whether they are new or known, without add-ons. Absent if it has errors.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tickets: Option<usize>,
     /// Its valid add-ons. `expectedTickets` may include them.
     #[serde(default)]
     pub add_ons: usize,
     /// Present if that is not the expected number.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count_error: Option<String>,
     /// Other readings that give the expected number, the likeliest first. One can fit by chance, so a person chooses.
     pub proposals: Vec<ImportProposal>,
     /// The line of the valid ticket that has the barcode.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub barcode_line: Option<u64>,
     /// Present if no valid ticket has it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub barcode_error: Option<String>,
 }
 

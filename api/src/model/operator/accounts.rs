@@ -7,7 +7,7 @@ use holdfast_ledger::id::UserId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// An account as operators see it.
 #[derive(Serialize, Deserialize, ToSchema)]
@@ -31,6 +31,5 @@ pub struct AccountView<'a> {
     /// The number of successive locks that expired unpaid.
     pub expiries_in_row: u32,
     pub version: u64,
-    #[schema(value_type = Time)]
     pub created_at: Rfc3339,
 }

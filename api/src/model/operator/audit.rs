@@ -8,7 +8,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::{Amount, CurrencyCode, Time};
+use crate::wire::shapes::CurrencyCode;
 
 /// One action of an operator, or of an organiser's staff.
 #[derive(Serialize, Deserialize, ToSchema)]
@@ -19,7 +19,6 @@ pub struct AuditView {
     pub seq: u64,
     /// The index of the log entry that made the change.
     pub log_index: u64,
-    #[schema(value_type = Time)]
     pub time: Rfc3339,
     /// A user's id, or `service:` and its name, or `certificate:` and its SHA-256, or `gate:` and its id; `null` for the
     /// cluster itself and for work on its machines.
@@ -45,26 +44,20 @@ pub struct AuditView {
 }
 
 /// What an action has set or refunded.
+#[serde_with::skip_serializing_none]
 #[derive(Default, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct AuditValues {
     /// For `set_roles`: the new roles.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub roles: Option<Vec<Cow<'static, str>>>,
     /// For `set_organiser`, like the next two: whether the account is now approved.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub approved: Option<bool>,
     /// Its own limit of shows, if it has one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub shows_max: Option<u32>,
     /// Whether it may take bank transfers.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub bank_transfers: Option<bool>,
     /// For `request_refund` and `record_manual_refund`, unless it is 0.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     pub amount: Option<Price>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<CurrencyCode>)]
     pub currency: Option<Currency>,
 }
@@ -77,7 +70,6 @@ pub struct CheckView {
     /// The last entry of the state that was scanned.
     pub log_index: u64,
     /// Ledger time of that state.
-    #[schema(value_type = Time)]
     pub time: Rfc3339,
     pub holds: bool,
     /// The violated invariants, one sentence each.

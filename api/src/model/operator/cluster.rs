@@ -6,8 +6,6 @@ use holdfast_raft::spares::Spare;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::wire::shapes::Time;
-
 /// The state of the cluster.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = ClusterReport)]
@@ -92,7 +90,6 @@ impl From<Spare> for SpareView {
 pub struct LedgerView {
     pub lineage: u16,
     pub log_index: u64,
-    #[schema(value_type = Time)]
     pub now: Rfc3339,
     pub tickets: u64,
     pub tickets_sold: u64,

@@ -25,6 +25,7 @@ pub struct OutboxView {
 }
 
 /// The delivery of events, from the outbox to the consumers.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = EventsOverview)]
 #[serde(rename_all = "camelCase")]
@@ -33,13 +34,10 @@ pub struct EventsView {
     /// values below.
     pub broker: Cow<'static, str>,
     /// Why the broker is unreachable.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub trouble: Option<String>,
     /// Absent without a broker.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub relay: Option<RelayView>,
     /// Absent until the stream exists.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub stream: Option<StreamView>,
     pub consumers: Vec<ConsumerView>,
     /// Messages that consumers could neither read nor handle, in total.

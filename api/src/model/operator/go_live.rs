@@ -8,9 +8,10 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::model::organisers::SellersName;
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// The facts of the go-live checklist. The links and the backups are those of the node that responds.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = GoLive)]
 #[serde(rename_all = "camelCase")]
@@ -22,7 +23,6 @@ pub struct GoLiveView {
     /// `sandbox`, `stripe_test` or `stripe_live`.
     pub provider: Cow<'static, str>,
     /// The last test of the mail server. Absent if there was none.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub test_email: Option<TestEmailView>,
     /// The settings for links in the footer that the node lacks: `help-address`, `terms-url` and `privacy-url`.
     pub missing_links: Vec<String>,
@@ -30,7 +30,6 @@ pub struct GoLiveView {
     #[serde(default)]
     pub organisers_without_profile: u32,
     /// Absent if the node has no schedule of backups.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub backups: Option<BackupsView>,
     /// Whether sellers are paid out.
     #[serde(default)]
@@ -39,7 +38,6 @@ pub struct GoLiveView {
     #[serde(default)]
     pub payments_off: bool,
     /// Absent unless a payments service that takes webhooks reports to this node.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub provider_webhooks: Option<ProviderWebhooksView>,
 }
 
@@ -50,7 +48,6 @@ pub struct GoLiveView {
 pub struct ProviderWebhooksView {
     /// The time of the last one with a valid signature. Absent if none has come.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub last_valid_at: Option<Rfc3339>,
     /// The number of later ones whose signature was wrong. Anybody can send those.
     pub rejected_since: u32,
@@ -61,7 +58,6 @@ pub struct ProviderWebhooksView {
 #[schema(as = TestEmail)]
 #[serde(rename_all = "camelCase")]
 pub struct TestEmailView {
-    #[schema(value_type = Time)]
     pub requested_at: Rfc3339,
     /// `waiting` for the notifications service, `accepted` by a mail server, `stored` in a directory, or `failed`.
     pub status: Cow<'static, str>,
@@ -76,7 +72,6 @@ pub struct TestEmailView {
 pub struct BackupsView {
     /// The time of the last backup that the node has seen in the store. Absent if it has seen none.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     pub last_at: Option<Rfc3339>,
     /// Whether that is at most two intervals ago, or ten minutes if they are shorter.
     pub recent: bool,

@@ -4,22 +4,18 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// The settings that all nodes share.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = ShopSettings)]
 #[serde(rename_all = "camelCase")]
 pub struct ShopSettingsView {
     /// The URL at which buyers reach the shop. Absent: each node's own address.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub public_url: Option<String>,
     /// The key of Stripe's card form. Absent: the checkout offers the sandbox's cards.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub stripe_publishable_key: Option<String>,
     /// An email address, or the `https://` URL of a page, where buyers reach a person.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub help_address: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub terms_url: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub privacy_url: Option<String>,
     /// Origins of other sites whose scripts may use the API with their visitors' sessions.
     pub cors_origins: Vec<String>,

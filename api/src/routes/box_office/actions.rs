@@ -5,8 +5,6 @@ use axum::response::Response;
 use holdfast_ledger::command::{Claims, Command, MoneyAction};
 use holdfast_ledger::id::{OrderId, ShowId};
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::view::{Reader, respond_to_command};
 use crate::app::App;
@@ -20,7 +18,7 @@ use crate::routes::refund_part::RefundBody;
 use crate::routes::refund_requests::{ReasonBody, ticket_ids};
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{FieldErrors, Members, path_id, request};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
 pub(super) fn ids(PathTexts(show, order): &PathTexts) -> Result<(ShowId, OrderId), ApiError> {
@@ -122,14 +120,13 @@ pub async fn withdraw_repayments(
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }
 
-/// The seats to put on sale again.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = RefundedSeats)]
-#[serde(rename_all = "camelCase")]
-pub struct RelistBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = Vec<EntityId>)]
-    ticket_ids: Raw<'a>,
+request! {
+    /// The seats to put on sale again.
+    #[schema(as = RefundedSeats)]
+    #[serde(rename_all = "camelCase")]
+    pub struct RelistBody<'a> {
+        ticket_ids: Required<Vec<EntityId>>,
+    }
 }
 
 impl Members for RelistBody<'_> {}
@@ -158,13 +155,12 @@ pub async fn relist_refunded(
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }
 
-/// The right address of an order's buyer.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = BuyerEmail)]
-pub struct BuyerEmailBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    email: Raw<'a>,
+request! {
+    /// The right address of an order's buyer.
+    #[schema(as = BuyerEmail)]
+    pub struct BuyerEmailBody<'a> {
+        email: Required<String>,
+    }
 }
 
 impl Members for BuyerEmailBody<'_> {}

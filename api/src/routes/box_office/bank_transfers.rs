@@ -15,7 +15,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
-use utoipa::{IntoParams, ToSchema};
+use utoipa::IntoParams;
 
 use super::actions::ids;
 use super::buyer_name::read_name;
@@ -40,28 +40,24 @@ use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::orders;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, filled, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{Amount, IdempotencyParam, Problem, Time};
 
-/// The request for a bank transfer. The body may be omitted.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewBankTransfer, example = json!({"name": "Lovelace Engines Ltd"}))]
-#[serde(rename_all = "camelCase")]
-pub struct RequestBody<'a> {
-    /// The person or firm who pays, in up to 100 characters. It becomes the order's name, by which staff find it.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    name: Raw<'a>,
-    /// For the buyer: answers to the show's questions, which are set first.
-    #[schema(value_type = Option<Vec<AnswerBody>>)]
-    answers: Raw<'a>,
-    /// For staff: the address of a hold. A new one gets the payment request again.
-    #[schema(value_type = Option<String>)]
-    email: Raw<'a>,
-    /// For staff: another time to pay, at the latest the show's start. Without an offset, it is in the show's zone.
-    #[schema(value_type = Option<Time>)]
-    pay_by: Raw<'a>,
+request! {
+    /// The request for a bank transfer. The body may be omitted.
+    #[schema(as = NewBankTransfer, example = json!({"name": "Lovelace Engines Ltd"}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct RequestBody<'a> {
+        /// The person or firm who pays, in up to 100 characters. It becomes the order's name, by which staff find it.
+        name: Option<String>,
+        /// For the buyer: answers to the show's questions, which are set first.
+        answers: Option<Vec<AnswerBody>>,
+        /// For staff: the address of a hold. A new one gets the payment request again.
+        email: Option<String>,
+        /// For staff: another time to pay, at the latest the show's start. Without an offset, it is in the show's zone.
+        pay_by: Option<Time>,
+    }
 }
 
 impl Members for RequestBody<'_> {}
@@ -244,20 +240,17 @@ pub async fn bank_transfers(
     Ok(listing.respond(&seen, |order| order.view(seen.time, seen.extensions_max)))
 }
 
-/// The money that has arrived for an ended order.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ReceivedMoney, example = json!({"amount": 120}))]
-pub struct MoneyBody<'a> {
-    /// All that has arrived and is not repaid yet. It replaces an earlier amount, so 0 corrects a mistake.
-    #[serde(borrow)]
-    #[schema(value_type = Amount)]
-    amount: Raw<'a>,
-    /// `true` confirms an amount above three times the order's total.
-    #[serde(rename = "largeAmount")]
-    #[schema(value_type = Option<bool>)]
-    large_amount: Raw<'a>,
-    #[schema(value_type = Option<ExpectedBody>)]
-    expected: Raw<'a>,
+request! {
+    /// The money that has arrived for an ended order.
+    #[schema(as = ReceivedMoney, example = json!({"amount": 120}))]
+    pub struct MoneyBody<'a> {
+        /// All that has arrived and is not repaid yet. It replaces an earlier amount, so 0 corrects a mistake.
+        amount: Required<Amount>,
+        /// `true` confirms an amount above three times the order's total.
+        #[serde(rename = "largeAmount")]
+        large_amount: Option<bool>,
+        expected: Option<ExpectedBody>,
+    }
 }
 
 impl Members for MoneyBody<'_> {}

@@ -9,8 +9,6 @@ use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
@@ -19,20 +17,20 @@ use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::routes::orders::owned;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::{marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
 const ERASED_BUYER: &str = "The buyer's personal data was erased, so this order cannot get a name";
 
-/// The name of an order's buyer.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = BuyerName)]
-pub struct NameBody<'a> {
-    /// Up to 100 characters. An empty one or `null` removes the name.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>, required)]
-    name: Raw<'a>,
+request! {
+    /// The name of an order's buyer.
+    #[schema(as = BuyerName)]
+    pub struct NameBody<'a> {
+        /// Up to 100 characters. An empty one or `null` removes the name.
+        #[schema(required)]
+        name: Change<String>,
+    }
 }
 
 impl Members for NameBody<'_> {}

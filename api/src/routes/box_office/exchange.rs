@@ -6,8 +6,6 @@ use holdfast_ledger::command::{Command, Exchange, ExchangeFields, ExchangeStock}
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::outcome::{Field, Refusal};
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::actions::ids;
 use super::view::{Reader, respond_to_command};
@@ -18,44 +16,38 @@ use crate::extract::{Limited, PathTexts, address_quota, idempotency};
 use crate::model::orders::OrderView;
 use crate::routes::refund_requests::ticket_ids;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, request};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
 const ONE_SEAT_EACH: &str = "Choose one new seat for each ticket";
 
-/// Tickets of an order, and what the buyer gets for them.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Exchange)]
-#[serde(rename_all = "camelCase")]
-pub struct ExchangeBody<'a> {
-    /// Add-ons among tickets become the new date's add-ons of the same name.
-    #[serde(borrow)]
-    #[schema(value_type = Vec<EntityId>)]
-    ticket_ids: Raw<'a>,
-    #[schema(value_type = TargetBody)]
-    to: Raw<'a>,
-    /// `true`: the add-ons that `ticketIds` omits stay on their date. By default, they go along with its last ticket.
-    #[schema(value_type = Option<bool>)]
-    leave_add_ons: Raw<'a>,
+request! {
+    /// Tickets of an order, and what the buyer gets for them.
+    #[schema(as = Exchange)]
+    #[serde(rename_all = "camelCase")]
+    pub struct ExchangeBody<'a> {
+        /// Add-ons among tickets become the new date's add-ons of the same name.
+        ticket_ids: Required<Vec<EntityId>>,
+        to: Required<TargetBody>,
+        /// `true`: the add-ons that `ticketIds` omits stay on their date. By default, they go along with its last ticket.
+        leave_add_ons: Option<bool>,
+    }
 }
 
 impl Members for ExchangeBody<'_> {}
 
-/// The new tickets: either `ticketIds` or `categoryId`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ExchangeTarget)]
-#[serde(rename_all = "camelCase")]
-struct TargetBody<'a> {
-    /// The same show, or another date of its production.
-    #[serde(borrow)]
-    #[schema(value_type = EntityId)]
-    show_id: Raw<'a>,
-    /// One seat for each old ticket that is no add-on, in the same order.
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    ticket_ids: Raw<'a>,
-    /// The best adjacent seats of this category, or standing tickets.
-    #[schema(value_type = Option<EntityId>)]
-    category_id: Raw<'a>,
+request! {
+    /// The new tickets: either `ticketIds` or `categoryId`.
+    #[schema(as = ExchangeTarget)]
+    #[serde(rename_all = "camelCase")]
+    struct TargetBody<'a> {
+        /// The same show, or another date of its production.
+        show_id: Required<EntityId>,
+        /// One seat for each old ticket that is no add-on, in the same order.
+        ticket_ids: Option<Vec<EntityId>>,
+        /// The best adjacent seats of this category, or standing tickets.
+        category_id: Option<EntityId>,
+    }
 }
 
 impl Members for TargetBody<'_> {}

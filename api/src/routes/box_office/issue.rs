@@ -9,8 +9,6 @@ use holdfast_ledger::limits::{EXTERNAL_ID_CHARS_MAX, ORDER_TICKETS_MAX, PARTY_MA
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::storage::codec;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::buyer_name::read_name;
 use super::view::{Reader, precheck, respond_to_command};
@@ -24,89 +22,71 @@ use crate::routes::price_codes::read_code;
 use crate::routes::users::new_email;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::located;
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
-/// An order that staff issue or hold: give `quantity` or `ticketIds`, or `parts` for several categories or prices. To
-/// confirm an order, give `orderId` in their place.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewIssue, example = json!({"quantity": 2, "method": "cash", "name": "Ada Lovelace"}))]
-#[serde(rename_all = "camelCase")]
-pub struct IssueBody<'a> {
-    /// The number of the best available tickets. Seats are adjacent, so there are at most 10.
-    #[serde(borrow)]
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
-    quantity: Raw<'a>,
-    /// With `quantity`. Without it, the best category that has room.
-    #[schema(value_type = Option<EntityId>)]
-    category_id: Raw<'a>,
-    /// Seats that are free or kept back.
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    ticket_ids: Raw<'a>,
-    /// A named price. Its period and its limit apply, and it needs no code. Without it, tickets have the current price.
-    #[schema(value_type = Option<String>)]
-    price_name: Raw<'a>,
-    /// The price of one ticket as the member of staff saw it. Another one is rejected, but the standard price is accepted
-    /// while a lower one is current.
-    #[schema(value_type = Option<Amount>)]
-    price: Raw<'a>,
-    /// In place of the five members above. Beside parts with `ticketIds`, the others need the `categoryId` of another
-    /// category, and cluster version 12.
-    #[schema(value_type = Option<Vec<PartBody>>)]
-    parts: Raw<'a>,
-    /// The code of a discount. `price` is compared before it.
-    #[schema(value_type = Option<String>)]
-    code: Raw<'a>,
-    /// The total after the discount, as the member of staff saw it. Another one is rejected.
-    #[schema(value_type = Option<Amount>)]
-    total: Raw<'a>,
-    /// How the buyer pays; a hold has none yet. Complimentary tickets cost 0, and `external` is the organiser's own
-    /// payment provider.
-    #[schema(value_type = Option<choices::IssueMethod>)]
-    method: Raw<'a>,
-    /// `true`: only locks the tickets, until the order is confirmed, is released or expires.
-    #[schema(value_type = Option<bool>)]
-    hold: Raw<'a>,
-    /// `true`: the hold replaces the show's live holds with its `externalId`, which stay if it is rejected.
-    #[schema(value_type = Option<bool>)]
-    replace: Raw<'a>,
-    /// The hold to confirm, or a buyer's own order of this show. For a bank transfer, send the amount that has arrived as
-    /// `total`, and the method `external`.
-    #[schema(value_type = Option<EntityId>)]
-    order_id: Raw<'a>,
-    /// With `orderId`. `true`: the money of a bank transfer has come again, after staff had returned it.
-    #[schema(value_type = Option<bool>)]
-    paid_again: Raw<'a>,
-    /// Your own id of the order. Events have it, so it must not be personal data.
-    #[schema(value_type = Option<String>, max_length = 100)]
-    external_id: Raw<'a>,
-    /// The buyer's name, of up to 100 characters.
-    #[schema(value_type = Option<String>)]
-    name: Raw<'a>,
-    /// The address to which the tickets are sent. A buyer's own order keeps the address that it has.
-    #[schema(value_type = Option<String>)]
-    email: Raw<'a>,
+request! {
+    /// An order that staff issue or hold: give `quantity` or `ticketIds`, or `parts` for several categories or prices. To
+    /// confirm an order, give `orderId` in their place.
+    #[schema(as = NewIssue, example = json!({"quantity": 2, "method": "cash", "name": "Ada Lovelace"}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct IssueBody<'a> {
+        /// The number of the best available tickets. Seats are adjacent, so there are at most 10.
+        #[schema(minimum = 1, maximum = 100)]
+        quantity: Option<u32>,
+        /// With `quantity`. Without it, the best category that has room.
+        category_id: Option<EntityId>,
+        /// Seats that are free or kept back.
+        ticket_ids: Option<Vec<EntityId>>,
+        /// A named price. Its period and its limit apply, and it needs no code. Without it, tickets have the current price.
+        price_name: Option<String>,
+        /// The price of one ticket as the member of staff saw it. Another one is rejected, but the standard price is accepted
+        /// while a lower one is current.
+        price: Option<Amount>,
+        /// In place of the five members above. Beside parts with `ticketIds`, the others need the `categoryId` of another
+        /// category, and cluster version 12.
+        parts: Option<Vec<PartBody>>,
+        /// The code of a discount. `price` is compared before it.
+        code: Option<String>,
+        /// The total after the discount, as the member of staff saw it. Another one is rejected.
+        total: Option<Amount>,
+        /// How the buyer pays; a hold has none yet. Complimentary tickets cost 0, and `external` is the organiser's own
+        /// payment provider.
+        method: Option<choices::IssueMethod>,
+        /// `true`: only locks the tickets, until the order is confirmed, is released or expires.
+        hold: Option<bool>,
+        /// `true`: the hold replaces the show's live holds with its `externalId`, which stay if it is rejected.
+        replace: Option<bool>,
+        /// The hold to confirm, or a buyer's own order of this show. For a bank transfer, send the amount that has arrived as
+        /// `total`, and the method `external`.
+        order_id: Option<EntityId>,
+        /// With `orderId`. `true`: the money of a bank transfer has come again, after staff had returned it.
+        paid_again: Option<bool>,
+        /// Your own id of the order. Events have it, so it must not be personal data.
+        #[schema(max_length = 100)]
+        external_id: Option<String>,
+        /// The buyer's name, of up to 100 characters.
+        name: Option<String>,
+        /// The address to which the tickets are sent. A buyer's own order keeps the address that it has.
+        email: Option<String>,
+    }
 }
 
 impl Members for IssueBody<'_> {}
 
-/// Issued tickets at one price. The members are those of the order itself.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = IssuePart)]
-#[serde(rename_all = "camelCase")]
-struct PartBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
-    quantity: Raw<'a>,
-    #[schema(value_type = Option<EntityId>)]
-    category_id: Raw<'a>,
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    ticket_ids: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    price_name: Raw<'a>,
-    #[schema(value_type = Option<Amount>)]
-    price: Raw<'a>,
+request! {
+    /// Issued tickets at one price. The members are those of the order itself.
+    #[schema(as = IssuePart)]
+    #[serde(rename_all = "camelCase")]
+    struct PartBody<'a> {
+        #[schema(minimum = 1, maximum = 100)]
+        quantity: Option<u32>,
+        category_id: Option<EntityId>,
+        ticket_ids: Option<Vec<EntityId>>,
+        price_name: Option<String>,
+        price: Option<Amount>,
+    }
 }
 
 impl Members for PartBody<'_> {}

@@ -11,7 +11,7 @@ use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::entry_window;
@@ -23,22 +23,20 @@ use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, PathTexts, acting, gate_token, idempotency, precondition};
 use crate::model::gates::ComingGate;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
-use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Time};
+use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem};
 
-/// A gate to create.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewGate)]
-#[serde(rename_all = "camelCase")]
-pub struct GateBody<'a> {
-    /// Up to 40 characters, such as `Door 1`. The rejection of a second scan shows it.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    name: Raw<'a>,
-    /// The only categories that it lists and admits. By default, these are all but add-ons.
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    category_ids: Raw<'a>,
+request! {
+    /// A gate to create.
+    #[schema(as = NewGate)]
+    #[serde(rename_all = "camelCase")]
+    pub struct GateBody<'a> {
+        /// Up to 40 characters, such as `Door 1`. The rejection of a second scan shows it.
+        name: Required<String>,
+        /// The only categories that it lists and admits. By default, these are all but add-ons.
+        category_ids: Option<Vec<EntityId>>,
+    }
 }
 
 impl Members for GateBody<'_> {}
@@ -59,6 +57,7 @@ impl GateBody<'_> {
 }
 
 /// A gate of a show.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = Gate)]
 #[serde(rename_all = "camelCase")]
@@ -67,24 +66,17 @@ struct GateView<'a> {
     id: GateId,
     name: &'a str,
     /// Absent if it admits all categories but add-ons.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Vec<EntityId>>)]
     category_ids: Option<&'a [CategoryId]>,
     /// The value of the `Gate-Token` header. Absent once the gate is revoked or replaced, like `url`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<String>,
     /// The link to the gate's page, for its staff.
-    #[serde(skip_serializing_if = "Option::is_none")]
     url: Option<String>,
     /// The number of holders admitted at this gate.
     admitted: u32,
-    #[schema(value_type = Time)]
     created_at: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     revoked_at: Option<Rfc3339>,
     /// The gate that has replaced it at `revokedAt`. While this is present, its link still uploads scans.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     replaced_by: Option<GateId>,
 }

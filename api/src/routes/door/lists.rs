@@ -32,7 +32,7 @@ use crate::model::gates::DayAdmission;
 use crate::routes::signed_ticket::check::Rejection;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// The maximum number of guest list pages that one request reads. It covers the seats of the largest show.
 const PAGES_MAX: usize = 100;
@@ -50,7 +50,6 @@ struct DoorView<'a> {
     show_id: ShowId,
     name: &'a str,
     venue: &'a str,
-    #[schema(value_type = Time)]
     starts_at: Rfc3339,
     /// The IANA name of the venue's time zone, or `UTC`.
     time_zone: String,
@@ -65,12 +64,9 @@ struct DoorView<'a> {
     /// The number of conflicts of offline scans.
     conflicts: u32,
     /// The node's time, with which a gate corrects its clock.
-    #[schema(value_type = Time)]
     now: Rfc3339,
     /// Before this time and after `admitsUntil`, a scan needs `anyDay`.
-    #[schema(value_type = Time)]
     admits_from: Rfc3339,
-    #[schema(value_type = Time)]
     admits_until: Rfc3339,
     /// The days of a show that lasts more than 24 hours. Outside its `days`, the scan of a ticket needs `anyDay`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -173,6 +169,7 @@ pub struct GuestsQuery {
 }
 
 /// A sold ticket and its holder.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = DoorGuest)]
 struct GuestView {
@@ -182,13 +179,11 @@ struct GuestView {
     ticket: DoorTicket,
     /// The holder's email address. Absent if their account is erased, and empty if the box office took none.
     /// A gate gets it masked, as `a•••@e•••.com`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     email: Option<String>,
     /// Why the ticket admits nobody at the moment, apart from an earlier admission.
-    #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Rejection>,
     /// For staff who may list the organiser's discounts: the code with which the ticket was bought. Absent after a resale.
-    #[serde(rename = "discountCode", skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "discountCode")]
     discount_code: Option<String>,
     /// In a show of several days: the admissions of all days, the oldest first. `admittedAt` is only that of today.
     #[serde(skip_serializing_if = "Vec::is_empty")]

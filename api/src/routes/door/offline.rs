@@ -12,7 +12,7 @@ use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use http::StatusCode;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::scans::{listed_code, scan_id};
@@ -24,39 +24,33 @@ use crate::extract::{PageQuery, PathText};
 use crate::model::seat::SeatView;
 use crate::routes::signed_ticket::check::Rejection;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, Time};
 
-/// Offline scans that admitted somebody.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ScanUpload)]
-pub struct UploadBody<'a> {
-    /// Up to 100, in the order in which they were made.
-    #[serde(borrow)]
-    #[schema(value_type = Vec<OfflineScanBody>)]
-    scans: Raw<'a>,
+request! {
+    /// Offline scans that admitted somebody.
+    #[schema(as = ScanUpload)]
+    pub struct UploadBody<'a> {
+        /// Up to 100, in the order in which they were made.
+        scans: Required<Vec<OfflineScanBody>>,
+    }
 }
 
 impl Members for UploadBody<'_> {}
 
-/// A scan of a code that was on the door's list.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = OfflineScan)]
-#[serde(rename_all = "camelCase")]
-struct OfflineScanBody<'a> {
-    /// If the scan was sent online and got no response, the id that it had then.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    scan_id: Raw<'a>,
-    #[schema(value_type = EntityId)]
-    ticket_id: Raw<'a>,
-    #[schema(value_type = EntityId)]
-    order_id: Raw<'a>,
-    #[schema(value_type = Option<u32>)]
-    issue: Raw<'a>,
-    #[schema(value_type = Time)]
-    scanned_at: Raw<'a>,
+request! {
+    /// A scan of a code that was on the door's list.
+    #[schema(as = OfflineScan)]
+    #[serde(rename_all = "camelCase")]
+    struct OfflineScanBody<'a> {
+        /// If the scan was sent online and got no response, the id that it had then.
+        scan_id: Required<String>,
+        ticket_id: Required<EntityId>,
+        order_id: Required<EntityId>,
+        issue: Option<u32>,
+        scanned_at: Required<Time>,
+    }
 }
 
 impl Members for OfflineScanBody<'_> {}
@@ -127,6 +121,7 @@ pub async fn upload(
 }
 
 /// An offline admission that would have been rejected online.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = DoorConflict)]
 #[serde(rename_all = "camelCase")]
@@ -136,7 +131,6 @@ struct ConflictView<'a> {
     #[schema(value_type = EntityId)]
     order_id: OrderId,
     order_number: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
     title: Option<&'a str>,
     #[serde(flatten)]
     seat: SeatView<'a>,
@@ -144,13 +138,9 @@ struct ConflictView<'a> {
     reason: Rejection,
     /// The name of the gate that admitted them. Empty for the seller.
     gate: &'a str,
-    #[schema(value_type = Time)]
     scanned_at: Rfc3339,
     /// For a double entry: the time and the gate of the recorded admission.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     admitted_gate: Option<&'a str>,
 }
 

@@ -14,7 +14,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use utoipa::ToSchema;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -27,9 +27,9 @@ use crate::extract::body::JsonBody;
 use crate::routes::admission::would_admit;
 use crate::routes::signed_ticket::check::{self, Rejection};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 use crate::wire::headers::{json, no_content};
-use crate::wire::shapes::{EntityId, Problem, Time};
+use crate::wire::shapes::{EntityId, Problem};
 
 /// The length of a scan's id, in characters.
 const SCAN_ID_CHARACTERS_MAX: usize = 64;
@@ -47,28 +47,22 @@ pub fn listed_code(errors: &mut FieldErrors, [ticket, order, issue]: [Raw<'_>; 3
     Some(Code { ticket: ticket?, order: order?, issue: issue? })
 }
 
-/// A scanned code, or a ticket that staff have looked up.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewScan)]
-#[serde(rename_all = "camelCase")]
-pub struct ScanBody<'a> {
-    /// A random text of up to 64 characters: new for each scan, and the same in its retries.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    scan_id: Raw<'a>,
-    /// The text of the QR code, the code, the signed ticket, or the barcode of an imported ticket.
-    #[schema(value_type = Option<String>)]
-    code: Raw<'a>,
-    /// With `orderId` and `issue`, in place of `code`: a row of the guest list.
-    #[schema(value_type = Option<EntityId>)]
-    ticket_id: Raw<'a>,
-    #[schema(value_type = Option<EntityId>)]
-    order_id: Raw<'a>,
-    #[schema(value_type = Option<u32>)]
-    issue: Raw<'a>,
-    /// Admits the holder although the show, or the ticket, is for another day.
-    #[schema(value_type = Option<bool>)]
-    any_day: Raw<'a>,
+request! {
+    /// A scanned code, or a ticket that staff have looked up.
+    #[schema(as = NewScan)]
+    #[serde(rename_all = "camelCase")]
+    pub struct ScanBody<'a> {
+        /// A random text of up to 64 characters: new for each scan, and the same in its retries.
+        scan_id: Required<String>,
+        /// The text of the QR code, the code, the signed ticket, or the barcode of an imported ticket.
+        code: Option<String>,
+        /// With `orderId` and `issue`, in place of `code`: a row of the guest list.
+        ticket_id: Option<EntityId>,
+        order_id: Option<EntityId>,
+        issue: Option<u32>,
+        /// Admits the holder although the show, or the ticket, is for another day.
+        any_day: Option<bool>,
+    }
 }
 
 impl Members for ScanBody<'_> {}
@@ -97,22 +91,18 @@ impl ScanBody<'_> {
 }
 
 /// The result of a scan.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = ScanResult)]
 #[serde(rename_all = "camelCase")]
 struct ScanView {
     /// Whether this scan has admitted the holder. Only then show green.
     admitted: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Rejection>,
     /// Absent if the text names no ticket.
-    #[serde(skip_serializing_if = "Option::is_none")]
     ticket: Option<DoorTicket>,
     /// The name of the ticket's event, which may be another than the door's.
-    #[serde(skip_serializing_if = "Option::is_none")]
     event_name: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     starts_at: Option<Rfc3339>,
     /// The number of admitted tickets, after the scan.
     admitted_count: u32,
@@ -210,17 +200,15 @@ pub async fn scan(
     Ok(json(StatusCode::OK, &seen.value, seen.index))
 }
 
-/// The admission to undo.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ScanUndo)]
-#[serde(rename_all = "camelCase")]
-pub struct UndoBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = EntityId)]
-    ticket_id: Raw<'a>,
-    /// Undoes only the admission by this scan, so that a retry cannot undo a later one.
-    #[schema(value_type = Option<String>)]
-    scan_id: Raw<'a>,
+request! {
+    /// The admission to undo.
+    #[schema(as = ScanUndo)]
+    #[serde(rename_all = "camelCase")]
+    pub struct UndoBody<'a> {
+        ticket_id: Required<EntityId>,
+        /// Undoes only the admission by this scan, so that a retry cannot undo a later one.
+        scan_id: Option<String>,
+    }
 }
 
 impl Members for UndoBody<'_> {}

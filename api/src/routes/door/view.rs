@@ -17,9 +17,10 @@ use crate::app::Ledger;
 use crate::model::gates::HeldAddOn;
 use crate::model::questions::{AnswerValue, GuestAnswer};
 use crate::routes::admission;
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// A ticket at the door.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct DoorTicket {
@@ -32,20 +33,15 @@ pub struct DoorTicket {
     issue: u32,
     /// For an imported ticket with a barcode: the first 32 hex digits of the SHA-256 of the show's id, a colon and the
     /// barcode.
-    #[serde(skip_serializing_if = "Option::is_none")]
     barcode_hash: Option<String>,
     title: String,
     /// The name of its category, in an organised show.
-    #[serde(skip_serializing_if = "Option::is_none")]
     category: Option<String>,
     /// The numbers of the show's days on which it admits. Absent for all days, and empty for an add-on.
-    #[serde(skip_serializing_if = "Option::is_none")]
     days: Option<Vec<u32>>,
     /// The name of its price, such as "Reduced", for which staff may ask for proof.
-    #[serde(skip_serializing_if = "Option::is_none")]
     price_name: Option<String>,
     /// The ticket's own name, or else the name in its order while the buyer holds it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<String>,
     /// Its holder's answers to the questions with `atDoor`. On the guest list, staff who may find orders get all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -55,18 +51,12 @@ pub struct DoorTicket {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     add_ons: Vec<HeldAddOn>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     section: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     row: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     seat: Option<String>,
     /// When the holder was admitted, if they were.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
     /// The gate that admitted the holder, if it has a name.
-    #[serde(skip_serializing_if = "Option::is_none")]
     gate: Option<String>,
 }
 

@@ -11,7 +11,7 @@ use utoipa::ToSchema;
 
 use crate::routes::price_codes::read_code;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 use crate::wire::shapes::{Amount, EntityId};
 
 /// The original application's message.
@@ -53,23 +53,19 @@ pub struct PlaceBody<'a> {
 
 impl Members for PlaceBody<'_> {}
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewOrderLine)]
-pub struct PlaceLine<'a> {
-    #[serde(borrow, rename = "ticketId")]
-    #[schema(value_type = EntityId)]
-    ticket_id: Raw<'a>,
-    #[schema(value_type = Option<Amount>)]
-    price: Raw<'a>,
-    #[serde(borrow, alias = "maxPrice")]
-    #[schema(value_type = Option<Amount>)]
-    max_price: Raw<'a>,
-    #[schema(value_type = Option<u64>)]
-    version: Raw<'a>,
-    /// One of the named prices of the seat's category, in an organised show.
-    #[serde(borrow, rename = "priceName")]
-    #[schema(value_type = Option<String>)]
-    price_name: Raw<'a>,
+request! {
+    #[schema(as = NewOrderLine)]
+    pub struct PlaceLine<'a> {
+        #[serde(rename = "ticketId")]
+        ticket_id: Required<EntityId>,
+        price: Option<Amount>,
+        #[serde(alias = "maxPrice")]
+        max_price: Option<Amount>,
+        version: Option<u64>,
+        /// One of the named prices of the seat's category, in an organised show.
+        #[serde(rename = "priceName")]
+        price_name: Option<String>,
+    }
 }
 
 impl Members for PlaceLine<'_> {}

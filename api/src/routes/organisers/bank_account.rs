@@ -11,8 +11,6 @@ use holdfast_ledger::version::is_raised;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use iban::{Iban, IbanLike, ParseIbanError};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
@@ -20,26 +18,21 @@ use crate::extract::session::Caller;
 use crate::extract::{acting, idempotency};
 use crate::model::bank_transfers::{BankAccountView, OwnBankAccountView};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
-/// A bank account. An omitted field keeps its value, and a new account needs `holder` and `iban`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = BankAccountChange, example = json!({"holder": "Old Vic Theatre Trust", "iban": "GB29 NWBK 6016 1331 9268 19"}))]
-pub struct AccountBody<'a> {
-    /// The name that the bank has for the account, in up to 70 characters.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    holder: Raw<'a>,
-    /// With or without spaces. It must have the form that its country prescribes, and be no QR-IBAN.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    iban: Raw<'a>,
-    /// A line for buyers, such as the bank's name and BIC, in up to 200 characters.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    note: Raw<'a>,
+request! {
+    /// A bank account. An omitted field keeps its value, and a new account needs `holder` and `iban`.
+    #[schema(as = BankAccountChange, example = json!({"holder": "Old Vic Theatre Trust", "iban": "GB29 NWBK 6016 1331 9268 19"}))]
+    pub struct AccountBody<'a> {
+        /// The name that the bank has for the account, in up to 70 characters.
+        holder: Change<String>,
+        /// With or without spaces. It must have the form that its country prescribes, and be no QR-IBAN.
+        iban: Change<String>,
+        /// A line for buyers, such as the bank's name and BIC, in up to 200 characters.
+        note: Change<String>,
+    }
 }
 
 impl Members for AccountBody<'_> {

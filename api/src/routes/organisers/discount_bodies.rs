@@ -8,12 +8,10 @@ use holdfast_ledger::limits::{
 };
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::secret::Secret;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::routes::shows::questions::lines;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, filled};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, filled, request};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 
 /// The characters of random codes. None is easily taken for another.
@@ -21,105 +19,79 @@ const ALPHABET: &[u8] = b"23456789ABCDEFGHJKMNPQRSTUVWXYZ";
 /// About 49 bits.
 const RANDOM_CODE_CHARS: usize = 10;
 
-/// A discount. Give `percent`, or `amount` with `currency`; and `codes` or `generate`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewDiscount, example = json!({"name": "Speakers", "percent": 100, "generate": 30, "limit": 1}))]
-#[serde(rename_all = "camelCase")]
-pub struct DiscountBody<'a> {
-    /// Up to 60 characters. Buyers see it.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    name: Raw<'a>,
-    /// It comes off each ticket. Above 0 and at most 100, with up to three decimals.
-    #[schema(value_type = Option<Amount>)]
-    percent: Raw<'a>,
-    /// It comes off each ticket, in shows that sell in `currency`.
-    #[schema(value_type = Option<Amount>)]
-    amount: Raw<'a>,
-    #[schema(value_type = Option<CurrencyCode>)]
-    currency: Raw<'a>,
-    /// 1 to 1,000. Letter case, accents and surrounding spaces are ignored.
-    #[schema(value_type = Option<Vec<String>>)]
-    codes: Raw<'a>,
-    /// The number of random codes.
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 1000)]
-    generate: Raw<'a>,
-    /// The most tickets that are locked or sold with each code, over all dates.
-    #[schema(value_type = Option<u32>)]
-    limit: Raw<'a>,
-    /// Its codes can be used before then.
-    #[schema(value_type = Option<Time>)]
-    until: Raw<'a>,
-    /// Without it, the discount is for all of the organiser's shows.
-    #[schema(value_type = Option<EntityId>)]
-    production_id: Raw<'a>,
-    /// The names of the categories that it is for. Without any, it is for all.
-    #[schema(value_type = Option<Vec<String>>)]
-    categories: Raw<'a>,
+request! {
+    /// A discount. Give `percent`, or `amount` with `currency`; and `codes` or `generate`.
+    #[schema(as = NewDiscount, example = json!({"name": "Speakers", "percent": 100, "generate": 30, "limit": 1}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct DiscountBody<'a> {
+        /// Up to 60 characters. Buyers see it.
+        name: Required<String>,
+        /// It comes off each ticket. Above 0 and at most 100, with up to three decimals.
+        percent: Option<Amount>,
+        /// It comes off each ticket, in shows that sell in `currency`.
+        amount: Option<Amount>,
+        currency: Option<CurrencyCode>,
+        /// 1 to 1,000. Letter case, accents and surrounding spaces are ignored.
+        codes: Option<Vec<String>>,
+        /// The number of random codes.
+        #[schema(minimum = 1, maximum = 1000)]
+        generate: Option<u32>,
+        /// The most tickets that are locked or sold with each code, over all dates.
+        limit: Option<u32>,
+        /// Its codes can be used before then.
+        until: Option<Time>,
+        /// Without it, the discount is for all of the organiser's shows.
+        production_id: Option<EntityId>,
+        /// The names of the categories that it is for. Without any, it is for all.
+        categories: Option<Vec<String>>,
+    }
 }
 
 impl Members for DiscountBody<'_> {}
 
-/// The new values of a discount. `null` removes its limit, its end, its production or its categories.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = DiscountChange, example = json!({"percent": 5, "limit": 2}))]
-#[serde(rename_all = "camelCase")]
-pub struct ChangeBody<'a> {
-    /// Up to 60 characters.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    name: Raw<'a>,
-    /// It replaces the percentage or the amount.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Amount>)]
-    percent: Raw<'a>,
-    /// It replaces the amount, or with `currency` the percentage.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Amount>)]
-    amount: Raw<'a>,
-    /// Another one needs `amount`.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<CurrencyCode>)]
-    currency: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>)]
-    limit: Raw<'a>,
-    /// A time that has passed ends the discount.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    until: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<EntityId>)]
-    production_id: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<String>>)]
-    categories: Raw<'a>,
+request! {
+    /// The new values of a discount. `null` removes its limit, its end, its production or its categories.
+    #[schema(as = DiscountChange, example = json!({"percent": 5, "limit": 2}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct ChangeBody<'a> {
+        /// Up to 60 characters.
+        name: Change<String>,
+        /// It replaces the percentage or the amount.
+        percent: Change<Amount>,
+        /// It replaces the amount, or with `currency` the percentage.
+        amount: Change<Amount>,
+        /// Another one needs `amount`.
+        currency: Change<CurrencyCode>,
+        limit: Change<u32>,
+        /// A time that has passed ends the discount.
+        until: Change<Time>,
+        production_id: Change<EntityId>,
+        categories: Change<Vec<String>>,
+    }
 }
 
 impl Members for ChangeBody<'_> {}
 
-/// Further codes of a discount. Give `codes` or `generate`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewDiscountCodes, example = json!({"generate": 5}))]
-pub struct NewCodesBody<'a> {
-    /// A code that was ended in this discount works again.
-    #[serde(borrow)]
-    #[schema(value_type = Option<Vec<String>>)]
-    codes: Raw<'a>,
-    /// The number of random codes.
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 1000)]
-    generate: Raw<'a>,
+request! {
+    /// Further codes of a discount. Give `codes` or `generate`.
+    #[schema(as = NewDiscountCodes, example = json!({"generate": 5}))]
+    pub struct NewCodesBody<'a> {
+        /// A code that was ended in this discount works again.
+        codes: Option<Vec<String>>,
+        /// The number of random codes.
+        #[schema(minimum = 1, maximum = 1000)]
+        generate: Option<u32>,
+    }
 }
 
 impl Members for NewCodesBody<'_> {}
 
-/// The codes of a discount that are to end.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = EndedDiscountCodes, example = json!({"codes": ["SPRING20"]}))]
-pub struct EndedCodesBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = Vec<String>)]
-    codes: Raw<'a>,
+request! {
+    /// The codes of a discount that are to end.
+    #[schema(as = EndedDiscountCodes, example = json!({"codes": ["SPRING20"]}))]
+    pub struct EndedCodesBody<'a> {
+        codes: Required<Vec<String>>,
+    }
 }
 
 impl Members for EndedCodesBody<'_> {}

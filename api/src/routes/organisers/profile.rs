@@ -12,8 +12,6 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::links::{Claims, TokenBody};
 use super::views::{given, logo_of};
@@ -24,47 +22,30 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, idempotency, language, precondition};
 use crate::model::organisers::ProfileView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
-/// A change of a profile. The first one needs `name`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ProfileChange)]
-#[serde(rename_all = "camelCase")]
-struct ProfileBody<'a> {
-    /// The name that buyers read.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    name: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    legal_name: Raw<'a>,
-    /// The postal address. It may have several lines.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    address: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    tax_number: Raw<'a>,
-    /// A line for receipts, such as the reason for an exemption from tax.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    tax_note: Raw<'a>,
-    /// The language of receipts, of the box office's orders and of default names, such as `de`.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    language: Raw<'a>,
-    /// Gets a link that confirms it, unless it is the caller's own verified address.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    contact_email: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    terms_url: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    privacy_url: Raw<'a>,
+request! {
+    /// A change of a profile. The first one needs `name`.
+    #[schema(as = ProfileChange)]
+    #[serde(rename_all = "camelCase")]
+    struct ProfileBody<'a> {
+        /// The name that buyers read.
+        name: Change<String>,
+        legal_name: Change<String>,
+        /// The postal address. It may have several lines.
+        address: Change<String>,
+        tax_number: Change<String>,
+        /// A line for receipts, such as the reason for an exemption from tax.
+        tax_note: Change<String>,
+        /// The language of receipts, of the box office's orders and of default names, such as `de`.
+        language: Change<String>,
+        /// Gets a link that confirms it, unless it is the caller's own verified address.
+        contact_email: Change<String>,
+        terms_url: Change<String>,
+        privacy_url: Change<String>,
+    }
 }
 
 impl Members for ProfileBody<'_> {}

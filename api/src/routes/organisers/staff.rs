@@ -11,8 +11,6 @@ use holdfast_ledger::outcome::{OrganiserRefusal, Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::links::{Claims, TokenBody};
 use super::views;
@@ -23,19 +21,17 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, acting, address_quota, idempotency};
 use crate::model::organisers::{MembershipView, RoleName, StaffStatusName, StaffView};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = StaffInvitation)]
-struct InvitationBody<'a> {
-    /// Only the account with this address can accept. It need not exist yet.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    email: Raw<'a>,
-    #[schema(value_type = RoleName)]
-    role: Raw<'a>,
+request! {
+    #[schema(as = StaffInvitation)]
+    struct InvitationBody<'a> {
+        /// Only the account with this address can accept. It need not exist yet.
+        email: Required<String>,
+        role: Required<RoleName>,
+    }
 }
 
 impl Members for InvitationBody<'_> {}

@@ -8,26 +8,23 @@ use holdfast_ledger::outcome::{OrganiserRefusal, Refusal};
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency, precondition};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Workplace)]
-#[serde(rename_all = "camelCase")]
-struct WorkplaceBody<'a> {
-    /// An organiser on whose staff the caller is, or the caller's own id.
-    #[serde(borrow)]
-    #[schema(value_type = EntityId)]
-    organiser_id: Raw<'a>,
+request! {
+    #[schema(as = Workplace)]
+    #[serde(rename_all = "camelCase")]
+    struct WorkplaceBody<'a> {
+        /// An organiser on whose staff the caller is, or the caller's own id.
+        organiser_id: Required<EntityId>,
+    }
 }
 
 impl Members for WorkplaceBody<'_> {}

@@ -13,7 +13,7 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use tokio::time::{Instant, sleep};
-use utoipa::{IntoParams, ToSchema};
+use utoipa::IntoParams;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
@@ -22,7 +22,7 @@ use crate::extract::{QueryOf, acting, idempotency};
 use crate::model::payouts::{PayoutAccountStatus, PayoutAccountView, PayoutLinkView};
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::fields;
-use crate::wire::fields::{Members, Raw};
+use crate::wire::fields::{Members, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
@@ -79,14 +79,13 @@ pub async fn payout_account(
     ))
 }
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewPayoutAccount)]
-#[serde(rename_all = "camelCase")]
-struct AccountBody<'a> {
-    /// The seller's country, by its two letters in ISO 3166. Another one than before replaces the account.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    country: Raw<'a>,
+request! {
+    #[schema(as = NewPayoutAccount)]
+    #[serde(rename_all = "camelCase")]
+    struct AccountBody<'a> {
+        /// The seller's country, by its two letters in ISO 3166. Another one than before replaces the account.
+        country: Required<String>,
+    }
 }
 
 impl Members for AccountBody<'_> {}

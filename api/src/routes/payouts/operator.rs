@@ -27,7 +27,7 @@ use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields;
-use crate::wire::fields::{FieldErrors, Members, Raw};
+use crate::wire::fields::{FieldErrors, Members, Raw, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, Problem};
 
@@ -119,15 +119,13 @@ pub async fn balance_totals(
     app.read(freshness, read).await.map(|seen| json(StatusCode::OK, &seen.value, seen.index))
 }
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = RefundApproval)]
-struct ApprovalBody<'a> {
-    /// Approves only the refunds in this currency. Requires cluster version 12.
-    #[serde(borrow)]
-    #[schema(value_type = Option<CurrencyCode>)]
-    currency: Raw<'a>,
-    #[schema(value_type = Option<ExpectedBody>)]
-    expected: Raw<'a>,
+request! {
+    #[schema(as = RefundApproval)]
+    struct ApprovalBody<'a> {
+        /// Approves only the refunds in this currency. Requires cluster version 12.
+        currency: Option<CurrencyCode>,
+        expected: Option<ExpectedBody>,
+    }
 }
 
 impl Members for ApprovalBody<'_> {}
@@ -202,26 +200,20 @@ fn signed_minor(raw: Raw, currency: Currency) -> Option<i64> {
     (1..=PAYOUT_MINOR_MAX).contains(&minor).then(|| sign * minor as i64)
 }
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewPayout)]
-#[serde(rename_all = "camelCase")]
-struct PayoutBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = EntityId)]
-    seller_id: Raw<'a>,
-    #[schema(value_type = CurrencyCode)]
-    currency: Raw<'a>,
-    /// For a payout by hand, like `reference`.
-    #[schema(value_type = Option<Amount>)]
-    amount: Raw<'a>,
-    /// The reference of the bank transfer. A seller has each only once.
-    #[schema(value_type = Option<String>)]
-    reference: Raw<'a>,
-    /// `provider` transfers all that is due.
-    #[schema(value_type = Option<choices::PayoutByProvider>)]
-    channel: Raw<'a>,
-    #[schema(value_type = Option<ExpectedBody>)]
-    expected: Raw<'a>,
+request! {
+    #[schema(as = NewPayout)]
+    #[serde(rename_all = "camelCase")]
+    struct PayoutBody<'a> {
+        seller_id: Required<EntityId>,
+        currency: Required<CurrencyCode>,
+        /// For a payout by hand, like `reference`.
+        amount: Option<Amount>,
+        /// The reference of the bank transfer. A seller has each only once.
+        reference: Option<String>,
+        /// `provider` transfers all that is due.
+        channel: Option<choices::PayoutByProvider>,
+        expected: Option<ExpectedBody>,
+    }
 }
 
 impl Members for PayoutBody<'_> {}
@@ -275,21 +267,17 @@ pub async fn pay_out(
     Ok(marked(json(status, &view, done.index), done.replayed))
 }
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewAdjustment)]
-#[serde(rename_all = "camelCase")]
-struct AdjustmentBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = EntityId)]
-    seller_id: Raw<'a>,
-    #[schema(value_type = CurrencyCode)]
-    currency: Raw<'a>,
-    /// What the seller gets. A negative amount is taken from them.
-    #[schema(value_type = f64)]
-    amount: Raw<'a>,
-    /// The seller reads it in their statement.
-    #[schema(value_type = String)]
-    reason: Raw<'a>,
+request! {
+    #[schema(as = NewAdjustment)]
+    #[serde(rename_all = "camelCase")]
+    struct AdjustmentBody<'a> {
+        seller_id: Required<EntityId>,
+        currency: Required<CurrencyCode>,
+        /// What the seller gets. A negative amount is taken from them.
+        amount: Required<f64>,
+        /// The seller reads it in their statement.
+        reason: Required<String>,
+    }
 }
 
 impl Members for AdjustmentBody<'_> {}

@@ -8,8 +8,6 @@ use holdfast_ledger::entities::PayoutPolicy;
 use holdfast_ledger::limits::{OWN_SELLERS_MAX, PAYOUT_DELAY_DAYS_MAX};
 use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
@@ -18,7 +16,7 @@ use crate::extract::{Fresh, ReadQuery, idempotency};
 use crate::model::payouts::PayoutPolicyView;
 use crate::wire::error::ApiError;
 use crate::wire::fields;
-use crate::wire::fields::{FieldErrors, Members, Raw};
+use crate::wire::fields::{FieldErrors, Members, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -54,29 +52,23 @@ pub async fn payout_policy(
     app.read(freshness, read).await.map(|seen| json(StatusCode::OK, &seen.value, seen.index))
 }
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = PayoutPolicyChange)]
-#[serde(rename_all = "camelCase")]
-struct PolicyBody<'a> {
-    /// Whether new sales become part of their sellers' balances.
-    #[serde(borrow)]
-    #[schema(value_type = Option<bool>)]
-    enabled: Raw<'a>,
-    /// The operator's share, from 0 to 100 with at most three decimals.
-    #[schema(value_type = Option<String>)]
-    fee_percent: Raw<'a>,
-    /// The days after its show at which a sale becomes due.
-    #[schema(value_type = Option<u32>)]
-    delay_days: Raw<'a>,
-    /// The accounts whose sales are the operator's own.
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    own_sellers: Raw<'a>,
-    /// Stops transfers, and the refunds of missed deliveries. A restore sets it.
-    #[schema(value_type = Option<bool>)]
-    paused: Raw<'a>,
-    /// `false` pays sellers' refunds whatever their balance is, also those that wait.
-    #[schema(value_type = Option<bool>)]
-    refunds_need_cover: Raw<'a>,
+request! {
+    #[schema(as = PayoutPolicyChange)]
+    #[serde(rename_all = "camelCase")]
+    struct PolicyBody<'a> {
+        /// Whether new sales become part of their sellers' balances.
+        enabled: Option<bool>,
+        /// The operator's share, from 0 to 100 with at most three decimals.
+        fee_percent: Option<String>,
+        /// The days after its show at which a sale becomes due.
+        delay_days: Option<u32>,
+        /// The accounts whose sales are the operator's own.
+        own_sellers: Option<Vec<EntityId>>,
+        /// Stops transfers, and the refunds of missed deliveries. A restore sets it.
+        paused: Option<bool>,
+        /// `false` pays sellers' refunds whatever their balance is, also those that wait.
+        refunds_need_cover: Option<bool>,
+    }
 }
 
 impl Members for PolicyBody<'_> {}

@@ -29,7 +29,7 @@ use crate::routes::users::agent_label;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Members, Raw, path_id};
 use crate::wire::headers::json;
-use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
+use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
 /// How long a request waits for the next advance of an empty room: a node's report, and then the leader's tick.
 const EMPTY_ROOM_WAIT: Duration = Duration::from_secs(3);
@@ -61,7 +61,6 @@ struct PassView {
     user_id: UserId,
     rank: String,
     /// Orders that were placed by then keep their own deadline.
-    #[schema(value_type = Time)]
     expires_at: Rfc3339,
     /// A new guest's token for `Authorization: Bearer`. Only if the request had `withToken`.
     #[serde(skip_serializing_if = "Option::is_none")]

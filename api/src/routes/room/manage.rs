@@ -7,8 +7,6 @@ use holdfast_ledger::entities::{RoomMode, RoomSecrets};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::storage::codec;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::status::{ModeView, RoomReading, RoomView};
 use crate::app::App;
@@ -16,22 +14,19 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Time};
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewRoom, example = json!({"mode": "anonymous"}))]
-#[serde(rename_all = "camelCase")]
-pub(super) struct RoomBody<'a> {
-    /// Omit it to change only `accountsCreatedBefore` of an open room in account mode. That requires cluster version 12.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<ModeView>)]
-    mode: Raw<'a>,
-    /// Only in account mode: later accounts get no token.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    accounts_created_before: Raw<'a>,
+request! {
+    #[schema(as = NewRoom, example = json!({"mode": "anonymous"}))]
+    #[serde(rename_all = "camelCase")]
+    pub(super) struct RoomBody<'a> {
+        /// Omit it to change only `accountsCreatedBefore` of an open room in account mode. That requires cluster version 12.
+        mode: Change<ModeView>,
+        /// Only in account mode: later accounts get no token.
+        accounts_created_before: Change<Time>,
+    }
 }
 
 impl Members for RoomBody<'_> {}

@@ -24,7 +24,7 @@ use crate::extract::session::Identity;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{LOG_INDEX, json};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// A frontier that has stood for this long with nobody counted is moved when somebody polls, in milliseconds.
 const IDLE_FRONTIER_MS: u64 = 30_000;
@@ -164,6 +164,7 @@ pub(super) enum ModeView {
 }
 
 /// The values from which ranks follow.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = RoomLottery)]
 #[serde(rename_all = "camelCase")]
@@ -173,10 +174,8 @@ pub(super) struct Lottery {
     /// The SHA-256 of the secret's 32 bytes, in hex. It changes only with the draw.
     commitment: String,
     /// 32 bytes in hex. Missing until the room opens.
-    #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<String>,
     /// Tokens from before this time take part in the lottery. Milliseconds since the Unix epoch; missing for a draft.
-    #[serde(skip_serializing_if = "Option::is_none")]
     opens_at_ms: Option<u64>,
     /// Ranks that sort before this string have been called.
     frontier: String,
@@ -210,12 +209,12 @@ struct CategoryLeft<'a> {
     #[schema(value_type = EntityId)]
     id: CategoryId,
     name: &'a str,
-    #[schema(value_type = Amount)]
     price: Price,
     free: u32,
 }
 
 /// The status of a waiting room.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = Room)]
 #[serde(rename_all = "camelCase")]
@@ -226,14 +225,9 @@ pub struct RoomView<'a> {
     name: &'a str,
     status: RoomStatus,
     mode: ModeView,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     accounts_created_before: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     opens_at: Option<Rfc3339>,
     /// The venue's time zone, such as `Europe/Berlin`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     time_zone: Option<&'a str>,
     #[serde(flatten)]
     lottery: Lottery,

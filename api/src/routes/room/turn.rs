@@ -17,7 +17,6 @@ use crate::extract::{PathText, QueryOf};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::Time;
 
 /// Names a token without its signature.
 #[derive(Deserialize, IntoParams)]
@@ -56,7 +55,6 @@ struct TurnView {
     status: TurnStatus,
     /// The end of the turn or of the pass. Time in which nobody can enter postpones it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     ends_at: Option<Rfc3339>,
 }
 

@@ -12,13 +12,11 @@ use holdfast_ledger::limits::{
 };
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::show_times::lasts_several_days;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::questions::{self, QuestionBody};
 use crate::routes::door::entry_window::day_break_ms;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, request};
 use crate::wire::shapes::{CurrencyCode, EntityId, Time};
 
 /// The maximum of the per-buyer ticket limit.
@@ -26,136 +24,88 @@ pub(super) const TICKETS_PER_BUYER_MAX: u32 = 10_000;
 /// The longest time before its show at which a sale can start, and still follow that show's start.
 const FOLLOWING_SALE_MS_MAX: u64 = 2 * 24 * 3_600_000;
 
-/// The details of a show. A new show needs `name`, `venue`, `timeZone`, `startsAt` and `currency`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ShowDetails, example = json!({
-    "name": "Hamlet", "venue": "Old Vic, London", "timeZone": "Europe/London", "startsAt": "2031-04-10T19:30",
-    "currency": "GBP",
-}))]
-#[serde(rename_all = "camelCase")]
-pub struct ShowBody<'a> {
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    name: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    venue: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    city: Raw<'a>,
-    /// The street address of the venue. A new venue or city removes it, unless it is sent too.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    address: Raw<'a>,
-    /// One of the organiser's productions. Without it, a new show begins its own.
-    #[schema(value_type = Option<EntityId>)]
-    production_id: Raw<'a>,
-    /// Tickets admit until then, and once a day if the show lasts more than 24 hours.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    ends_at: Raw<'a>,
-    /// The most standing tickets on each day, in all categories together. Seats and add-ons do not count.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>, maximum = 1_000_000)]
-    capacity: Raw<'a>,
-    /// Lets buyers pay by bank transfer, and `null` ends that. The organiser needs an operator's permission.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<BankTermsBody>)]
-    bank_transfer: Raw<'a>,
-    /// `true`: the checkout asks for the buyer's name. It stands for the first question of kind `name` per `order`.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    asks_name: Raw<'a>,
-    /// All that the checkout asks, up to 10. A published show hides a question that is left out, and keeps its answers.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<QuestionBody>>)]
-    questions: Raw<'a>,
-    /// With a new name. `true`: buyers get something else, so the show is moved. Otherwise the name is a correction.
-    #[schema(value_type = Option<bool>)]
-    is_other_event: Raw<'a>,
-    /// `true`: a new venue, city or address names the same place, so the show is not moved.
-    #[schema(value_type = Option<bool>)]
-    is_correction: Raw<'a>,
-    /// The tax rate of new categories, in percent. Categories that have the old rate follow a change.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    tax_rate: Raw<'a>,
-    /// The seller's name as buyers see it.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    organiser_name: Raw<'a>,
-    /// The time zone of the venue, such as `Europe/London`. Times without an offset are in this zone.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    time_zone: Raw<'a>,
-    /// A new start shifts `doorsAt`, `endsAt`, `saleEndsAt`, `refundsEndAt` and `transfersEndAt` by the same amount, unless they
-    /// are sent too. Without `allDates`, the end moves by the venue's clocks, also if they change during the show.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    starts_at: Raw<'a>,
-    /// It cannot be changed.
-    #[schema(value_type = Option<CurrencyCode>)]
-    currency: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    doors_at: Raw<'a>,
-    /// Without it, the sale starts when the show is published.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    sale_starts_at: Raw<'a>,
-    /// A sale that has not begun, and starts within two days of the show, moves with a new start, unless this is `false`
-    /// or `saleStartsAt` is sent too. Other dates keep their sales.
-    #[schema(value_type = Option<bool>)]
-    sale_follows_start: Raw<'a>,
-    /// Without it, the sale ends when the show starts. A show of several days gets its `endsAt`, and the sale follows that.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    sale_ends_at: Raw<'a>,
-    /// Up to 4,000 characters, in several lines.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    description: Raw<'a>,
-    /// Up to 1,000 characters, which buyers read before they pay.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    refund_rule: Raw<'a>,
-    /// Buyers may request a refund until then. Without it, there is no deadline.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    refunds_end_at: Raw<'a>,
-    /// Without it, transfers and resale end when the show starts. A show of several days gets its `endsAt`, as for the sale.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    transfers_end_at: Raw<'a>,
-    /// `false`: buyers cannot resell their tickets. `true` by default.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    resale_allowed: Raw<'a>,
-    /// The maximum number of tickets that one buyer may have locked or bought; 8 by default. Each new guest is a new
-    /// buyer, so set `requiresVerifiedAccount` where this limit matters.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 10_000)]
-    tickets_per_buyer_max: Raw<'a>,
-    /// `true`: only accounts with a verified email address may buy.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    requires_verified_account: Raw<'a>,
+request! {
+    /// The details of a show. A new show needs `name`, `venue`, `timeZone`, `startsAt` and `currency`.
+    #[schema(as = ShowDetails, example = json!({
+        "name": "Hamlet", "venue": "Old Vic, London", "timeZone": "Europe/London", "startsAt": "2031-04-10T19:30",
+        "currency": "GBP",
+    }))]
+    #[serde(rename_all = "camelCase")]
+    pub struct ShowBody<'a> {
+        name: Change<String>,
+        venue: Change<String>,
+        city: Change<String>,
+        /// The street address of the venue. A new venue or city removes it, unless it is sent too.
+        address: Change<String>,
+        /// One of the organiser's productions. Without it, a new show begins its own.
+        production_id: Option<EntityId>,
+        /// Tickets admit until then, and once a day if the show lasts more than 24 hours.
+        ends_at: Change<Time>,
+        /// The most standing tickets on each day, in all categories together. Seats and add-ons do not count.
+        #[schema(maximum = 1_000_000)]
+        capacity: Change<u32>,
+        /// Lets buyers pay by bank transfer, and `null` ends that. The organiser needs an operator's permission.
+        bank_transfer: Change<BankTermsBody>,
+        /// `true`: the checkout asks for the buyer's name. It stands for the first question of kind `name` per `order`.
+        asks_name: Change<bool>,
+        /// All that the checkout asks, up to 10. A published show hides a question that is left out, and keeps its answers.
+        questions: Change<Vec<QuestionBody>>,
+        /// With a new name. `true`: buyers get something else, so the show is moved. Otherwise the name is a correction.
+        is_other_event: Option<bool>,
+        /// `true`: a new venue, city or address names the same place, so the show is not moved.
+        is_correction: Option<bool>,
+        /// The tax rate of new categories, in percent. Categories that have the old rate follow a change.
+        tax_rate: Change<String>,
+        /// The seller's name as buyers see it.
+        organiser_name: Change<String>,
+        /// The time zone of the venue, such as `Europe/London`. Times without an offset are in this zone.
+        time_zone: Change<String>,
+        /// A new start shifts `doorsAt`, `endsAt`, `saleEndsAt`, `refundsEndAt` and `transfersEndAt` by the same amount, unless they
+        /// are sent too. Without `allDates`, the end moves by the venue's clocks, also if they change during the show.
+        starts_at: Change<Time>,
+        /// It cannot be changed.
+        currency: Option<CurrencyCode>,
+        doors_at: Change<Time>,
+        /// Without it, the sale starts when the show is published.
+        sale_starts_at: Change<Time>,
+        /// A sale that has not begun, and starts within two days of the show, moves with a new start, unless this is `false`
+        /// or `saleStartsAt` is sent too. Other dates keep their sales.
+        sale_follows_start: Option<bool>,
+        /// Without it, the sale ends when the show starts. A show of several days gets its `endsAt`, and the sale follows that.
+        sale_ends_at: Change<Time>,
+        /// Up to 4,000 characters, in several lines.
+        description: Change<String>,
+        /// Up to 1,000 characters, which buyers read before they pay.
+        refund_rule: Change<String>,
+        /// Buyers may request a refund until then. Without it, there is no deadline.
+        refunds_end_at: Change<Time>,
+        /// Without it, transfers and resale end when the show starts. A show of several days gets its `endsAt`, as for the sale.
+        transfers_end_at: Change<Time>,
+        /// `false`: buyers cannot resell their tickets. `true` by default.
+        resale_allowed: Change<bool>,
+        /// The maximum number of tickets that one buyer may have locked or bought; 8 by default. Each new guest is a new
+        /// buyer, so set `requiresVerifiedAccount` where this limit matters.
+        #[schema(minimum = 1, maximum = 10_000)]
+        tickets_per_buyer_max: Change<u32>,
+        /// `true`: only accounts with a verified email address may buy.
+        requires_verified_account: Change<bool>,
+    }
 }
 
 impl Members for ShowBody<'_> {}
 
-/// The terms of a show's bank transfers. An omitted field keeps its value.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewBankTerms)]
-#[serde(rename_all = "camelCase")]
-struct BankTermsBody<'a> {
-    /// 7 by default.
-    #[serde(borrow)]
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 60)]
-    days_to_pay: Raw<'a>,
-    /// The share of each category that may await a transfer; 25 by default.
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
-    percent_max: Raw<'a>,
+request! {
+    /// The terms of a show's bank transfers. An omitted field keeps its value.
+    #[schema(as = NewBankTerms)]
+    #[serde(rename_all = "camelCase")]
+    struct BankTermsBody<'a> {
+        /// 7 by default.
+        #[schema(minimum = 1, maximum = 60)]
+        days_to_pay: Option<u32>,
+        /// The share of each category that may await a transfer; 25 by default.
+        #[schema(minimum = 1, maximum = 100)]
+        percent_max: Option<u32>,
+    }
 }
 
 impl Members for BankTermsBody<'_> {}

@@ -15,7 +15,7 @@ use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::Version;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
-use utoipa::{IntoParams, ToSchema};
+use utoipa::IntoParams;
 
 use super::body::ShowBody;
 use super::details::revised;
@@ -30,7 +30,7 @@ use crate::extract::{Limited, PathText, QueryOf, idempotency};
 use crate::model::jobs::{DryRun, JobView};
 use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{IdempotencyParam, Problem, Time};
 
@@ -43,72 +43,57 @@ pub struct DryRunQuery {
     dry_run: Option<bool>,
 }
 
-/// The cancellation of a show. The body may be omitted.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Cancellation)]
-#[serde(rename_all = "camelCase")]
-pub struct CancelBody<'a> {
-    /// Up to 2,000 characters for the email to the buyers.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    message: Raw<'a>,
-    /// `true`: returns the affected orders and the total, and changes nothing.
-    #[schema(value_type = Option<bool>)]
-    dry_run: Raw<'a>,
-    #[schema(value_type = Option<ExpectedBody>)]
-    expected: Raw<'a>,
+request! {
+    /// The cancellation of a show. The body may be omitted.
+    #[schema(as = Cancellation)]
+    #[serde(rename_all = "camelCase")]
+    pub struct CancelBody<'a> {
+        /// Up to 2,000 characters for the email to the buyers.
+        message: Option<String>,
+        /// `true`: returns the affected orders and the total, and changes nothing.
+        dry_run: Option<bool>,
+        expected: Option<ExpectedBody>,
+    }
 }
 
 impl Members for CancelBody<'_> {}
 
-/// The move of a show. It needs a different start, venue, city or address. Omitted members are unchanged.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Move, example = json!({"startsAt": "2031-04-17T19:30", "message": "Our Hamlet is ill."}))]
-#[serde(rename_all = "camelCase")]
-#[expect(dead_code, reason = "`ShowBody` reads the members that are details of the show")]
-pub struct MoveBody<'a> {
-    /// Shifts the doors time and the show's deadlines by the same amount.
-    #[serde(borrow)]
-    #[schema(value_type = Option<Time>)]
-    starts_at: Raw<'a>,
-    /// A sale that has not begun, and starts within two days of the show, moves with a new start, unless this is `false`.
-    #[schema(value_type = Option<bool>)]
-    sale_follows_start: Raw<'a>,
-    #[schema(value_type = Option<Time>)]
-    doors_at: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    venue: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    city: Raw<'a>,
-    /// The street address. A new venue or city removes the old one.
-    #[schema(value_type = Option<String>)]
-    address: Raw<'a>,
-    #[schema(value_type = Option<Time>)]
-    ends_at: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    time_zone: Raw<'a>,
-    /// Until then, payers are refunded on request. By default for 14 days, or until the start if that is sooner. At
-    /// least for 2 days, or until the start.
-    #[schema(value_type = Option<Time>)]
-    refunds_until: Raw<'a>,
-    /// Up to 2,000 characters for the email to the buyers.
-    #[schema(value_type = Option<String>)]
-    message: Raw<'a>,
-    /// `true`: returns the affected orders and the total that their payers could reclaim, and changes nothing.
-    #[schema(value_type = Option<bool>)]
-    dry_run: Raw<'a>,
+request! {
+    /// The move of a show. It needs a different start, venue, city or address. Omitted members are unchanged.
+    #[schema(as = Move, example = json!({"startsAt": "2031-04-17T19:30", "message": "Our Hamlet is ill."}))]
+    #[serde(rename_all = "camelCase")]
+    #[expect(dead_code, reason = "`ShowBody` reads the members that are details of the show")]
+    pub struct MoveBody<'a> {
+        /// Shifts the doors time and the show's deadlines by the same amount.
+        starts_at: Option<Time>,
+        /// A sale that has not begun, and starts within two days of the show, moves with a new start, unless this is `false`.
+        sale_follows_start: Option<bool>,
+        doors_at: Option<Time>,
+        venue: Option<String>,
+        city: Option<String>,
+        /// The street address. A new venue or city removes the old one.
+        address: Option<String>,
+        ends_at: Option<Time>,
+        time_zone: Option<String>,
+        /// Until then, payers are refunded on request. By default for 14 days, or until the start if that is sooner. At
+        /// least for 2 days, or until the start.
+        refunds_until: Option<Time>,
+        /// Up to 2,000 characters for the email to the buyers.
+        message: Option<String>,
+        /// `true`: returns the affected orders and the total that their payers could reclaim, and changes nothing.
+        dry_run: Option<bool>,
+    }
 }
 
 impl Members for MoveBody<'_> {}
 
-/// A message to all payers and holders of a show.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ShowMessage, example = json!({"message": "The doors open half an hour earlier."}))]
-pub struct MessageBody<'a> {
-    /// Up to 2,000 characters, in several lines.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    message: Raw<'a>,
+request! {
+    /// A message to all payers and holders of a show.
+    #[schema(as = ShowMessage, example = json!({"message": "The doors open half an hour earlier."}))]
+    pub struct MessageBody<'a> {
+        /// Up to 2,000 characters, in several lines.
+        message: Required<String>,
+    }
 }
 
 impl Members for MessageBody<'_> {}

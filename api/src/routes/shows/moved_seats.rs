@@ -10,8 +10,6 @@ use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::BULK_TICKETS_MAX;
 use holdfast_ledger::outcome::Reply;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::plan::stock::{ShowStock, number_of};
 use super::visibility::own_show;
@@ -21,28 +19,25 @@ use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, precondition};
 use crate::model::shows::MovedSeats;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam};
 
 /// The most seats that one request moves.
 const SEATS_MAX: usize = 10_000;
 
-/// Seats, and their new category.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = SeatMove)]
-#[serde(rename_all = "camelCase")]
-pub struct SeatMoveBody<'a> {
-    /// A seated category of the show.
-    #[serde(borrow)]
-    #[schema(value_type = EntityId)]
-    category_id: Raw<'a>,
-    /// Empty for the seats without a section.
-    #[schema(value_type = String)]
-    section: Raw<'a>,
-    /// Without it, all rows of the section.
-    #[schema(value_type = Option<Vec<String>>)]
-    rows: Raw<'a>,
+request! {
+    /// Seats, and their new category.
+    #[schema(as = SeatMove)]
+    #[serde(rename_all = "camelCase")]
+    pub struct SeatMoveBody<'a> {
+        /// A seated category of the show.
+        category_id: Required<EntityId>,
+        /// Empty for the seats without a section.
+        section: Required<String>,
+        /// Without it, all rows of the section.
+        rows: Option<Vec<String>>,
+    }
 }
 
 impl Members for SeatMoveBody<'_> {}

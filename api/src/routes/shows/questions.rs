@@ -8,56 +8,39 @@ use holdfast_ledger::limits::{
 };
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use utoipa::ToSchema;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::App;
 use crate::model::questions::{KindName, ScopeName};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, filled};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, filled, request};
 
-/// A question for the checkout. One with the id of a saved question keeps the values that it omits.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewQuestion, example = json!({"label": "Meal", "kind": "choice", "per": "ticket", "options": ["Fish", "Vegan"]}))]
-#[serde(rename_all = "camelCase")]
-pub struct QuestionBody<'a> {
-    /// Up to 40 letters, digits, `_` and `-`. Send it back when you change a label, so that the answers stay with it.
-    /// Without it, the id follows from the label, and is the same on all dates.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    id: Raw<'a>,
-    /// Up to 300 characters, with links in Markdown. Only a name needs none.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    label: Raw<'a>,
-    /// A published show cannot change it, or `per`, under the same id.
-    #[schema(value_type = KindName)]
-    kind: Raw<'a>,
-    /// `order` by default.
-    #[schema(value_type = Option<ScopeName>)]
-    per: Raw<'a>,
-    /// `true`: the order cannot be paid without an answer. The box office and imports need none.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    required: Raw<'a>,
-    /// For a choice: 1 to 30, of up to 100 characters each.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<String>>)]
-    options: Raw<'a>,
-    /// The names of the categories that it is asked for; in a change also their ids. Without any, it is asked for all.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<String>>)]
-    categories: Raw<'a>,
-    /// `true`: gates see the answer.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    at_door: Raw<'a>,
-    /// `true`: receipts print the answer as their customer. Only for a text of the order.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    on_receipt: Raw<'a>,
+request! {
+    /// A question for the checkout. One with the id of a saved question keeps the values that it omits.
+    #[schema(as = NewQuestion, example = json!({"label": "Meal", "kind": "choice", "per": "ticket", "options": ["Fish", "Vegan"]}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct QuestionBody<'a> {
+        /// Up to 40 letters, digits, `_` and `-`. Send it back when you change a label, so that the answers stay with it.
+        /// Without it, the id follows from the label, and is the same on all dates.
+        id: Option<String>,
+        /// Up to 300 characters, with links in Markdown. Only a name needs none.
+        label: Change<String>,
+        /// A published show cannot change it, or `per`, under the same id.
+        kind: Required<KindName>,
+        /// `order` by default.
+        per: Option<ScopeName>,
+        /// `true`: the order cannot be paid without an answer. The box office and imports need none.
+        required: Change<bool>,
+        /// For a choice: 1 to 30, of up to 100 characters each.
+        options: Change<Vec<String>>,
+        /// The names of the categories that it is asked for; in a change also their ids. Without any, it is asked for all.
+        categories: Change<Vec<String>>,
+        /// `true`: gates see the answer.
+        at_door: Change<bool>,
+        /// `true`: receipts print the answer as their customer. Only for a text of the order.
+        on_receipt: Change<bool>,
+    }
 }
 
 impl Members for QuestionBody<'_> {}

@@ -19,7 +19,7 @@ use holdfast_ledger::outcome::{Bound, Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
@@ -29,43 +29,36 @@ use crate::extract::body::{BODY_BYTES_MAX, BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, precondition};
 use crate::wire::error::{ApiError, FieldError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam, Problem};
 
-/// Segments of a seating plan.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewSeats)]
-pub struct SeatsBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = Vec<SegmentBody>)]
-    segments: Raw<'a>,
+request! {
+    /// Segments of a seating plan.
+    #[schema(as = NewSeats)]
+    pub struct SeatsBody<'a> {
+        segments: Required<Vec<SegmentBody>>,
+    }
 }
 
 impl Members for SeatsBody<'_> {}
 
-/// Physically adjacent seats of one row. An aisle or a gap ends a segment.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewSegment)]
-#[serde(rename_all = "camelCase")]
-struct SegmentBody<'a> {
-    /// A seated category of the show.
-    #[serde(borrow)]
-    #[schema(value_type = EntityId)]
-    category_id: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    section: Raw<'a>,
-    #[schema(value_type = Option<String>)]
-    row: Raw<'a>,
-    /// 1 to 128 labels, in physical order.
-    #[schema(value_type = Vec<String>)]
-    seats: Raw<'a>,
-    /// The lowest rank is the best. By default, earlier segments are better.
-    #[schema(value_type = Option<u32>)]
-    rank: Raw<'a>,
-    /// The index in `seats` of the best seat. By default, the middle.
-    #[schema(value_type = Option<u32>)]
-    best: Raw<'a>,
+request! {
+    /// Physically adjacent seats of one row. An aisle or a gap ends a segment.
+    #[schema(as = NewSegment)]
+    #[serde(rename_all = "camelCase")]
+    struct SegmentBody<'a> {
+        /// A seated category of the show.
+        category_id: Required<EntityId>,
+        section: Option<String>,
+        row: Option<String>,
+        /// 1 to 128 labels, in physical order.
+        seats: Required<Vec<String>>,
+        /// The lowest rank is the best. By default, earlier segments are better.
+        rank: Option<u32>,
+        /// The index in `seats` of the best seat. By default, the middle.
+        best: Option<u32>,
+    }
 }
 
 impl Members for SegmentBody<'_> {}

@@ -12,8 +12,6 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::visibility::{found, visible};
 use crate::app::{App, Ledger};
@@ -22,21 +20,20 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, precondition};
 use crate::model::shows::PartyView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem};
 
-/// A party that wants to wait.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewWaitingParty)]
-#[serde(rename_all = "camelCase")]
-pub struct WaitBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = u32, minimum = 1, maximum = 10)]
-    quantity: Raw<'a>,
-    /// May be omitted if the show has one category.
-    #[schema(value_type = Option<EntityId>)]
-    category_id: Raw<'a>,
+request! {
+    /// A party that wants to wait.
+    #[schema(as = NewWaitingParty)]
+    #[serde(rename_all = "camelCase")]
+    pub struct WaitBody<'a> {
+        #[schema(minimum = 1, maximum = 10)]
+        quantity: Required<u32>,
+        /// May be omitted if the show has one category.
+        category_id: Option<EntityId>,
+    }
 }
 
 impl Members for WaitBody<'_> {}

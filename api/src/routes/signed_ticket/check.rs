@@ -26,9 +26,9 @@ use crate::extract::{QueryOf, session};
 use crate::model::seat::SeatView;
 use crate::routes::admission;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Raw};
+use crate::wire::fields::{self, FieldErrors, request};
 use crate::wire::headers::json;
-use crate::wire::shapes::{EntityId, Time};
+use crate::wire::shapes::EntityId;
 
 /// Why a signed ticket is rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -120,36 +120,28 @@ impl Rejection {
 }
 
 /// The result of verifying a ticket.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = TicketCheck)]
 #[serde(rename_all = "camelCase")]
 struct VerificationView<'a> {
     valid: bool,
     /// The reason why it is not valid.
-    #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Rejection>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     order_id: Option<OrderId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     ticket_id: Option<TicketId>,
     /// The code's issue, which increases with each transfer. An admission must include it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     issue: Option<u32>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     title: Option<&'a str>,
     #[serde(flatten)]
     seat: SeatView<'a>,
     /// The log index of the entry that completed the order.
-    #[serde(skip_serializing_if = "Option::is_none")]
     completed_at_index: Option<u64>,
     /// When the holder was admitted, if they were.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
     /// The gate that admitted the holder, if it has a name.
-    #[serde(skip_serializing_if = "Option::is_none")]
     gate: Option<&'a str>,
 }
 
@@ -160,13 +152,12 @@ pub struct VerifyQuery {
     token: Option<String>,
 }
 
-/// A signed ticket to check.
-#[derive(Deserialize, ToSchema)]
-struct VerifyBody<'a> {
-    /// The signed ticket, its short form, or the text of its QR code.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    token: Raw<'a>,
+request! {
+    /// A signed ticket to check.
+    struct VerifyBody<'a> {
+        /// The signed ticket, its short form, or the text of its QR code.
+        token: Required<String>,
+    }
 }
 
 /// The error for a request without a ticket. It must not look like the response for an invalid ticket.

@@ -27,7 +27,7 @@ use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId};
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// The number of a user's newest orders in which their upcoming and other tickets are looked for.
 const NEWEST_ORDERS_MAX: usize = GUEST_ORDERS_MAX as usize;
@@ -83,6 +83,7 @@ impl CalendarKey {
 }
 
 /// A ticket with its valid code.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 #[schema(as = EmailedTicket)]
 #[serde(rename_all = "camelCase")]
@@ -93,15 +94,12 @@ struct PassView<'a> {
     order_id: OrderId,
     title: &'a str,
     /// The price paid. Absent if the ticket was received.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
     price: Option<Price>,
     #[schema(value_type = CurrencyCode)]
     currency: Currency,
     #[serde(flatten)]
     seat: SeatView<'a>,
     /// The ticket's own name, if its show asks for one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     holder_name: Option<&'a str>,
     /// `true` if a required question about the ticket has no answer.
     #[serde(skip_serializing_if = "std::ops::Not::not")]

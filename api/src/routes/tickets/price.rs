@@ -2,13 +2,11 @@
 
 use holdfast_intake::{ParseError, price};
 use holdfast_ledger::money::{Currency, Decimal, MoneyError, PRICE_MINOR_MAX};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::chargeable;
 use crate::app::App;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 use crate::wire::shapes::Amount;
 
 /// The original application's messages, which differ between creating and editing.
@@ -113,14 +111,13 @@ impl PriceRange {
     }
 }
 
-/// The price at which a ticket is put on sale again.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = Relisting)]
-pub struct RelistBody<'a> {
-    /// If omitted, the ticket keeps its previous price.
-    #[serde(borrow)]
-    #[schema(value_type = Option<Amount>)]
-    price: Raw<'a>,
+request! {
+    /// The price at which a ticket is put on sale again.
+    #[schema(as = Relisting)]
+    pub struct RelistBody<'a> {
+        /// If omitted, the ticket keeps its previous price.
+        price: Option<Amount>,
+    }
 }
 
 impl Members for RelistBody<'_> {}

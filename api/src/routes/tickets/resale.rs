@@ -7,7 +7,7 @@ use holdfast_ledger::id::TicketId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE};
@@ -18,16 +18,15 @@ use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::model::tickets::TicketView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
-#[derive(Deserialize, ToSchema)]
-pub(super) struct NewResale<'a> {
-    /// At most the price paid, less refunds.
-    #[serde(borrow)]
-    #[schema(value_type = Amount)]
-    price: Raw<'a>,
+request! {
+    pub(super) struct NewResale<'a> {
+        /// At most the price paid, less refunds.
+        price: Required<Amount>,
+    }
 }
 
 impl Members for NewResale<'_> {}

@@ -13,8 +13,6 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 pub use self::view::link;
 use self::view::{Found, named_by, not_found};
@@ -28,7 +26,7 @@ use crate::model::transfers::TransferView;
 use crate::routes::users;
 use crate::wire::error::ApiError;
 use crate::wire::error::code_groups::UNTRANSFERABLE;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -47,15 +45,14 @@ pub fn routes() -> ApiRoutes {
         .errors(&["transfer_cancelled transfer_closed transfer_expired transfer_not_found transfer_used"])
 }
 
-#[derive(Deserialize, ToSchema)]
-struct NewTransfer<'a> {
-    /// 1 to 20 tickets that the caller holds.
-    #[serde(borrow, rename = "ticketIds")]
-    #[schema(value_type = Vec<EntityId>)]
-    ticket_ids: Raw<'a>,
-    /// The address to which the link is sent, within the daily limits of the sender and of that address.
-    #[schema(value_type = Option<String>)]
-    email: Raw<'a>,
+request! {
+    struct NewTransfer<'a> {
+        /// 1 to 20 tickets that the caller holds.
+        #[serde(rename = "ticketIds")]
+        ticket_ids: Required<Vec<EntityId>>,
+        /// The address to which the link is sent, within the daily limits of the sender and of that address.
+        email: Option<String>,
+    }
 }
 
 impl Members for NewTransfer<'_> {}
@@ -149,12 +146,11 @@ async fn cancel(
     respond(&app, &caller, transfer, &done).await
 }
 
-#[derive(Deserialize, ToSchema)]
-struct OpenedTransferLink<'a> {
-    /// The transfer's token, or its whole link.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    token: Raw<'a>,
+request! {
+    struct OpenedTransferLink<'a> {
+        /// The transfer's token, or its whole link.
+        token: Required<String>,
+    }
 }
 
 impl Members for OpenedTransferLink<'_> {}
@@ -190,15 +186,13 @@ async fn preview(
     Ok(json(StatusCode::OK, &found.view(&app, reader, seen.now_ms), seen.index))
 }
 
-#[derive(Deserialize, ToSchema)]
-struct TransferAcceptance<'a> {
-    /// The transfer's token, or its whole link.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    token: Raw<'a>,
-    /// A guest's address, unless they have given one before. The tickets and a link back to them are sent there.
-    #[schema(value_type = Option<String>)]
-    email: Raw<'a>,
+request! {
+    struct TransferAcceptance<'a> {
+        /// The transfer's token, or its whole link.
+        token: Required<String>,
+        /// A guest's address, unless they have given one before. The tickets and a link back to them are sent there.
+        email: Option<String>,
+    }
 }
 
 impl Members for TransferAcceptance<'_> {}

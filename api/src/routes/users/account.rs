@@ -15,7 +15,7 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::credentials::{
@@ -28,7 +28,7 @@ use crate::extract::session::{self, Caller};
 use crate::extract::{Limited, address_quota, idempotency, precondition};
 use crate::model::users::AccountView;
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{FieldErrors, Members, Raw};
+use crate::wire::fields::{FieldErrors, Members, request};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam};
 
@@ -89,15 +89,13 @@ pub async fn show(State(app): State<App>, caller: Caller, headers: HeaderMap) ->
     known.map_or_else(|| account_response(id, &seen), Ok)
 }
 
-#[derive(Deserialize, ToSchema)]
-pub(super) struct EmailChange<'a> {
-    /// The new email address.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    email: Raw<'a>,
-    /// The current password. A guest omits it.
-    #[schema(value_type = Option<String>)]
-    password: Raw<'a>,
+request! {
+    pub(super) struct EmailChange<'a> {
+        /// The new email address.
+        email: Required<String>,
+        /// The current password. A guest omits it.
+        password: Option<String>,
+    }
 }
 
 impl Members for EmailChange<'_> {}
@@ -140,15 +138,13 @@ pub async fn change_email(
     account_response(id, &app.read_own(done.index, |state| account_of(state, id)).await?)
 }
 
-#[derive(Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct PasswordChange<'a> {
-    /// The current password.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    password: Raw<'a>,
-    #[schema(value_type = String)]
-    new_password: Raw<'a>,
+request! {
+    #[serde(rename_all = "camelCase")]
+    pub(super) struct PasswordChange<'a> {
+        /// The current password.
+        password: Required<String>,
+        new_password: Required<String>,
+    }
 }
 
 impl Members for PasswordChange<'_> {}
@@ -223,12 +219,11 @@ async fn superseded(app: &App, headers: &HeaderMap, has_key: bool, error: ApiErr
     session::superseded(app, headers).await?.ok_or(error)
 }
 
-#[derive(Deserialize, ToSchema)]
-pub(super) struct Erasure<'a> {
-    /// The current password. A guest omits it, and needs the session that the link of "Find my tickets" has opened.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    password: Raw<'a>,
+request! {
+    pub(super) struct Erasure<'a> {
+        /// The current password. A guest omits it, and needs the session that the link of "Find my tickets" has opened.
+        password: Option<String>,
+    }
 }
 
 impl Members for Erasure<'_> {}

@@ -6,8 +6,6 @@ use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Refusal;
 use http::HeaderMap;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::account::{account_of, account_response};
 use super::credentials::{session_of, with_session};
@@ -20,7 +18,7 @@ use crate::extract::precondition;
 use crate::extract::session::Caller;
 use crate::model::users::AccountView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, request};
 use crate::wire::shapes::IfMatchParam;
 
 /// Random bytes of a token.
@@ -39,12 +37,11 @@ fn hash_of(token: &str) -> Vec<u8> {
 
 const BAD_TOKEN: &str = "This is not the token that was printed";
 
-#[derive(Deserialize, ToSchema)]
-pub(super) struct Claim<'a> {
-    /// The token that the first node has printed.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    token: Raw<'a>,
+request! {
+    pub(super) struct Claim<'a> {
+        /// The token that the first node has printed.
+        token: Required<String>,
+    }
 }
 
 impl Members for Claim<'_> {}

@@ -25,7 +25,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::{self, Caller, Identity};
 use crate::extract::{Limited, address_quota, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{IfMatchParam, Problem};
 
@@ -66,11 +66,10 @@ pub async fn mailed_link(app: &App, user: UserId, request: RequestId) -> Result<
     Ok(Some(MailedLink { purpose: name, url, expires_ms: row.expires_ms }))
 }
 
-#[derive(Deserialize, ToSchema)]
-pub(super) struct LostPassword<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    email: Raw<'a>,
+request! {
+    pub(super) struct LostPassword<'a> {
+        email: Required<String>,
+    }
 }
 
 impl Members for LostPassword<'_> {}
@@ -102,14 +101,12 @@ pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: Jso
     Ok(accepted())
 }
 
-#[derive(Deserialize, ToSchema)]
-pub(super) struct NewPassword<'a> {
-    /// The token of the emailed link.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    token: Raw<'a>,
-    #[schema(value_type = String)]
-    password: Raw<'a>,
+request! {
+    pub(super) struct NewPassword<'a> {
+        /// The token of the emailed link.
+        token: Required<String>,
+        password: Required<String>,
+    }
 }
 
 impl Members for NewPassword<'_> {}

@@ -9,8 +9,6 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::account::account_of;
 use super::credentials::{account_at, known_email};
@@ -22,7 +20,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, ReadQuery, precondition};
 use crate::model::users::GuestOrdersView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw};
+use crate::wire::fields::{FieldErrors, Members, request};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::IfMatchParam;
 
@@ -42,11 +40,10 @@ pub(super) fn has_guest_orders(state: &Ledger, user: UserId) -> Result<bool, Sto
     Ok(guest_at(state, &[personal.email])?.is_some())
 }
 
-#[derive(Deserialize, ToSchema)]
-pub(super) struct LostTickets<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = String)]
-    email: Raw<'a>,
+request! {
+    pub(super) struct LostTickets<'a> {
+        email: Required<String>,
+    }
 }
 
 impl Members for LostTickets<'_> {}

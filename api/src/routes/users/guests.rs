@@ -24,7 +24,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{FieldErrors, Members, Raw};
+use crate::wire::fields::{FieldErrors, Members, request};
 use crate::wire::shapes::IfMatchParam;
 
 /// Returns the address that was sent with a payment or a transfer, if the caller is a guest. An account's tickets
@@ -74,12 +74,11 @@ pub async fn begin(State(app): State<App>, headers: HeaderMap, body: JsonBody) -
     Ok(signed_in(&app, &headers, StatusCode::CREATED, "", &done, with_token))
 }
 
-#[derive(Deserialize, ToSchema)]
-pub(super) struct GuestClaim<'a> {
-    /// The password of a new account. Without it, the purchases move to the verified account that has the address.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    password: Raw<'a>,
+request! {
+    pub(super) struct GuestClaim<'a> {
+        /// The password of a new account. Without it, the purchases move to the verified account that has the address.
+        password: Option<String>,
+    }
 }
 
 impl Members for GuestClaim<'_> {}

@@ -24,7 +24,7 @@ use crate::extract::{PathText, api_version, precondition};
 use crate::model::users::KeyView;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{IfMatchParam, Problem};
 
@@ -130,15 +130,14 @@ pub async fn create(
     Ok(json(StatusCode::CREATED, &KeyView::new(id, &key, Some(token)), done.index))
 }
 
-/// A change of an API key.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = ApiKeyChange, example = json!({"apiVersion": null}))]
-#[serde(rename_all = "camelCase")]
-pub(super) struct KeyChange<'a> {
-    /// `null` unpins the key.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<choices::ServedVersion>)]
-    api_version: Raw<'a>,
+request! {
+    /// A change of an API key.
+    #[schema(as = ApiKeyChange, example = json!({"apiVersion": null}))]
+    #[serde(rename_all = "camelCase")]
+    pub(super) struct KeyChange<'a> {
+        /// `null` unpins the key.
+        api_version: Change<choices::ServedVersion>,
+    }
 }
 
 impl Members for KeyChange<'_> {}

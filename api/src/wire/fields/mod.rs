@@ -4,6 +4,7 @@
 //! error about that member, not about the whole body.
 
 mod errors;
+mod request;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -17,6 +18,7 @@ use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 pub use self::errors::FieldErrors;
+pub(crate) use self::request::request;
 use crate::wire::cards;
 use crate::wire::error::{ApiError, FieldError};
 

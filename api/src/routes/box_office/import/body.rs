@@ -8,15 +8,13 @@ use holdfast_intake::price::DecimalMark;
 use holdfast_intake::sales::{self, Field, Options, Run, SalesList, Status, Topic};
 use holdfast_intake::text::tidy;
 use holdfast_ledger::entities::ImportFile;
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use utoipa::ToSchema;
 
 use super::earlier::file_of_id;
 use crate::routes::shows::plan::source::decoded;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 
 /// The longest name of a source, in characters.
 const SOURCE_CHARS_MAX: usize = 100;
@@ -26,86 +24,63 @@ const LEFT_OUT_LINES_MAX: usize = 100;
 /// The most topics that a request confirms. It may repeat one.
 const CONFIRMED_MAX: usize = 100;
 
-/// A list of tickets that were sold elsewhere: exactly one of `text` and `base64`, or an `importId` to undo.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = SalesImport, example = json!({"text": "order,barcode,name,row,seat,price\n17,0012345,Ada King,A,1,40\n"}))]
-#[serde(rename_all = "camelCase")]
-pub struct ImportBody<'a> {
-    /// A table as CSV.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    text: Raw<'a>,
-    /// A file of up to 5 MB, which may be an Excel workbook, in standard or URL-safe base64.
-    #[schema(value_type = Option<String>)]
-    base64: Raw<'a>,
-    /// The headers of columns that do not have their usual names, such as `{"barcode": "Code"}`. An empty header leaves
-    /// a column out, and `#3` is the third column.
-    #[schema(value_type = Option<BTreeMap<String, String>>)]
-    columns: Raw<'a>,
-    /// The number of valid tickets that the former system shows for this file, including those that are imported
-    /// already, and with or without add-ons. If the file has another, nothing is imported.
-    #[schema(value_type = Option<u32>)]
-    expected_tickets: Raw<'a>,
-    /// The barcode of one valid ticket. The column that has it is read as the barcodes, unless `columns` names them. If
-    /// no valid ticket gets it, nothing is imported.
-    #[schema(value_type = Option<String>)]
-    sample_barcode: Raw<'a>,
-    /// What words in the column of states mean: `paid`, `unpaid`, `waiting`, `cancelled`, or `order` for the state of the
-    /// order's first line. The empty word is an empty cell, and `*` is every word that is not known.
-    #[schema(value_type = Option<BTreeMap<String, String>>)]
-    states: Raw<'a>,
-    /// The name of the category that each word in the column of categories means. The empty word is a line without one.
-    #[schema(value_type = Option<BTreeMap<String, String>>)]
-    categories: Raw<'a>,
-    /// The date that each word in the column of dates means: the id of its show, or its start. With a column of times,
-    /// a word is the day, a space and the time.
-    #[schema(value_type = Option<BTreeMap<String, String>>)]
-    dates: Raw<'a>,
-    /// `true`: the amounts are in cents, or another minor unit of the currency.
-    #[schema(value_type = Option<bool>)]
-    cents: Raw<'a>,
-    /// The topics of the doubts that a person has checked: `barcode`, `name`, `date`, `seat`, `price`, `unit`, `columns`
-    /// or `new`.
-    #[schema(value_type = Option<Vec<String>>)]
-    confirm: Raw<'a>,
-    /// Headers, each with the words whose lines give no ticket, such as `{"Product": ["Parking"]}`. `*` is any value.
-    #[schema(value_type = Option<BTreeMap<String, Vec<String>>>)]
-    leave_out: Raw<'a>,
-    /// The numbers of up to 100 lines that are no tickets, such as sums.
-    #[schema(value_type = Option<Vec<u32>>)]
-    leave_out_lines: Raw<'a>,
-    /// The name of the workbook's sheet to read.
-    #[schema(value_type = Option<String>)]
-    sheet: Raw<'a>,
-    /// The line that names the columns, or 0 if none does.
-    #[schema(value_type = Option<u32>)]
-    header_line: Raw<'a>,
-    /// With `undo`, in place of the file: an id from `GET /api/shows/{id}/imports`. It reaches only this show.
-    #[schema(value_type = Option<String>)]
-    import_id: Raw<'a>,
-    /// The name of the list's origin, such as an agency, of up to 100 characters. Lines without a barcode are known only
-    /// to lists of the same source, so two sources can both have an order 1.
-    #[schema(value_type = Option<String>)]
-    source: Raw<'a>,
-    /// `true`: voids the tickets that this same file has created, without emails, so that they can be imported again.
-    /// Those that were admitted, exchanged, sent on or refunded stay. Needs the right to refund.
-    #[schema(value_type = Option<bool>)]
-    undo: Raw<'a>,
-    /// `true`: the buyers of the new orders get their tickets by email. The dates must be published.
-    #[schema(value_type = Option<bool>)]
-    notify: Raw<'a>,
-    /// `true`: a ticket of a seated category that names no seat gets the best free one.
-    #[schema(value_type = Option<bool>)]
-    assign_seats: Raw<'a>,
-    /// Such as `windows-1250`, for a text file whose encoding cannot be recognised.
-    #[schema(value_type = Option<String>)]
-    encoding: Raw<'a>,
-    /// Whether the `day` or the `month` comes first in 01/02/2027, if the file does not show it.
-    #[schema(value_type = Option<choices::DateOrder>)]
-    date_order: Raw<'a>,
-    /// Whether a `point` or a `comma` precedes the decimals of prices, if the file does not show it.
-    #[schema(value_type = Option<choices::DecimalMark>)]
-    decimal_mark: Raw<'a>,
+request! {
+    /// A list of tickets that were sold elsewhere: exactly one of `text` and `base64`, or an `importId` to undo.
+    #[schema(as = SalesImport, example = json!({"text": "order,barcode,name,row,seat,price\n17,0012345,Ada King,A,1,40\n"}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct ImportBody<'a> {
+        /// A table as CSV.
+        text: Option<String>,
+        /// A file of up to 5 MB, which may be an Excel workbook, in standard or URL-safe base64.
+        base64: Option<String>,
+        /// The headers of columns that do not have their usual names, such as `{"barcode": "Code"}`. An empty header leaves
+        /// a column out, and `#3` is the third column.
+        columns: Option<BTreeMap<String, String>>,
+        /// The number of valid tickets that the former system shows for this file, including those that are imported
+        /// already, and with or without add-ons. If the file has another, nothing is imported.
+        expected_tickets: Option<u32>,
+        /// The barcode of one valid ticket. The column that has it is read as the barcodes, unless `columns` names them. If
+        /// no valid ticket gets it, nothing is imported.
+        sample_barcode: Option<String>,
+        /// What words in the column of states mean: `paid`, `unpaid`, `waiting`, `cancelled`, or `order` for the state of the
+        /// order's first line. The empty word is an empty cell, and `*` is every word that is not known.
+        states: Option<BTreeMap<String, String>>,
+        /// The name of the category that each word in the column of categories means. The empty word is a line without one.
+        categories: Option<BTreeMap<String, String>>,
+        /// The date that each word in the column of dates means: the id of its show, or its start. With a column of times,
+        /// a word is the day, a space and the time.
+        dates: Option<BTreeMap<String, String>>,
+        /// `true`: the amounts are in cents, or another minor unit of the currency.
+        cents: Option<bool>,
+        /// The topics of the doubts that a person has checked.
+        confirm: Option<Vec<choices::DoubtTopic>>,
+        /// Headers, each with the words whose lines give no ticket, such as `{"Product": ["Parking"]}`. `*` is any value.
+        leave_out: Option<BTreeMap<String, Vec<String>>>,
+        /// The numbers of up to 100 lines that are no tickets, such as sums.
+        leave_out_lines: Option<Vec<u32>>,
+        /// The name of the workbook's sheet to read.
+        sheet: Option<String>,
+        /// The line that names the columns, or 0 if none does.
+        header_line: Option<u32>,
+        /// With `undo`, in place of the file: an id from `GET /api/shows/{id}/imports`. It reaches only this show.
+        import_id: Option<String>,
+        /// The name of the list's origin, such as an agency, of up to 100 characters. Lines without a barcode are known only
+        /// to lists of the same source, so two sources can both have an order 1.
+        source: Option<String>,
+        /// `true`: voids the tickets that this same file has created, without emails, so that they can be imported again.
+        /// Those that were admitted, exchanged, sent on or refunded stay. Needs the right to refund.
+        undo: Option<bool>,
+        /// `true`: the buyers of the new orders get their tickets by email. The dates must be published.
+        notify: Option<bool>,
+        /// `true`: a ticket of a seated category that names no seat gets the best free one.
+        assign_seats: Option<bool>,
+        /// Such as `windows-1250`, for a text file whose encoding cannot be recognised.
+        encoding: Option<String>,
+        /// Whether the `day` or the `month` comes first in 01/02/2027, if the file does not show it.
+        date_order: Option<choices::DateOrder>,
+        /// Whether a `point` or a `comma` precedes the decimals of prices, if the file does not show it.
+        decimal_mark: Option<choices::DecimalMark>,
+    }
 }
 
 impl Members for ImportBody<'_> {}

@@ -9,57 +9,44 @@ use holdfast_intake::file::columns::Column;
 use holdfast_intake::plan::{self, Options, Plan};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::money::Currency;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::faults;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 use crate::wire::shapes::EntityId;
 
 /// The size of a body, in bytes: the largest file in base64, with room for the other members.
 pub const PLAN_BODY_BYTES_MAX: usize = 7 << 20;
 
-/// A seating plan: exactly one of `text`, `base64` and `fromShowId`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = PlanImport, example = json!({"text": "section,rows,seats,category\nStalls,A-M,1-25,Stalls\n"}))]
-#[serde(rename_all = "camelCase")]
-pub struct PlanBody<'a> {
-    /// A table as CSV, or a plan as JSON, such as one of pretix.
-    #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
-    text: Raw<'a>,
-    /// A file of up to 5 MB, which may be an Excel workbook, in standard or URL-safe base64.
-    #[schema(value_type = Option<String>)]
-    base64: Raw<'a>,
-    /// Another show of the caller, whose categories, seats, kept seats and map are copied.
-    #[schema(value_type = Option<EntityId>)]
-    from_show_id: Raw<'a>,
-    /// With `fromShowId`. `true`: that show is another event, so all periods of its prices move to this one.
-    #[schema(value_type = Option<bool>)]
-    is_other_event: Raw<'a>,
-    /// `consecutive`, `odd-even`, `centre` or `listed`, for all rows of a table that do not name their own.
-    #[schema(value_type = Option<choices::SeatNumbering>)]
-    numbering: Raw<'a>,
-    /// The side of a plan with coordinates on which the stage is: `top`, `bottom`, `left`, `right` or `middle`.
-    #[schema(value_type = Option<choices::StageSide>)]
-    front: Raw<'a>,
-    /// Whether a row's only number in the column `seats` is their count, and not the label of one seat.
-    #[schema(value_type = Option<bool>)]
-    seat_counts: Raw<'a>,
-    /// `true`: accepts the readings in `questions`.
-    #[schema(value_type = Option<bool>)]
-    confirm_numbering: Raw<'a>,
-    /// `true`: adds a category that the show lacks, if the plan has its price.
-    #[schema(value_type = Option<bool>)]
-    create_categories: Raw<'a>,
-    /// Such as `windows-1250`, for a text file whose encoding cannot be recognised.
-    #[schema(value_type = Option<String>)]
-    encoding: Raw<'a>,
-    /// The headers of columns that do not have their usual names, such as `{"seat": "Chair"}`.
-    #[schema(value_type = Option<BTreeMap<String, String>>)]
-    columns: Raw<'a>,
+request! {
+    /// A seating plan: exactly one of `text`, `base64` and `fromShowId`.
+    #[schema(as = PlanImport, example = json!({"text": "section,rows,seats,category\nStalls,A-M,1-25,Stalls\n"}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct PlanBody<'a> {
+        /// A table as CSV, or a plan as JSON, such as one of pretix.
+        text: Option<String>,
+        /// A file of up to 5 MB, which may be an Excel workbook, in standard or URL-safe base64.
+        base64: Option<String>,
+        /// Another show of the caller, whose categories, seats, kept seats and map are copied.
+        from_show_id: Option<EntityId>,
+        /// With `fromShowId`. `true`: that show is another event, so all periods of its prices move to this one.
+        is_other_event: Option<bool>,
+        /// `consecutive`, `odd-even`, `centre` or `listed`, for all rows of a table that do not name their own.
+        numbering: Option<choices::SeatNumbering>,
+        /// The side of a plan with coordinates on which the stage is: `top`, `bottom`, `left`, `right` or `middle`.
+        front: Option<choices::StageSide>,
+        /// Whether a row's only number in the column `seats` is their count, and not the label of one seat.
+        seat_counts: Option<bool>,
+        /// `true`: accepts the readings in `questions`.
+        confirm_numbering: Option<bool>,
+        /// `true`: adds a category that the show lacks, if the plan has its price.
+        create_categories: Option<bool>,
+        /// Such as `windows-1250`, for a text file whose encoding cannot be recognised.
+        encoding: Option<String>,
+        /// The headers of columns that do not have their usual names, such as `{"seat": "Chair"}`.
+        columns: Option<BTreeMap<String, String>>,
+    }
 }
 
 impl Members for PlanBody<'_> {}
