@@ -127,7 +127,12 @@ fn entry(content: &EmailContent, key: &CalendarKey, details: &Details, page: Str
         ends_ms: details.show_id.and_then(|id| content.shows.get(&id)?.ends_at).map(|end| end.ms),
         days: details.days.as_ref().map(|_| details.day_times.iter().map(day).collect()),
         venue,
-        seat: if details.days.is_some() { details.short_name() } else { details.place() },
+        seat: match details.place() {
+            place if place.is_empty() && details.show_id.is_some() && details.delivery.is_none() => {
+                details.short_name()
+            }
+            place => place,
+        },
         notes: notes.lines(),
         page,
         is_cancelled: false,

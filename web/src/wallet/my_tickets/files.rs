@@ -158,9 +158,11 @@ async fn calendar_of(visit: &Visit, mut tickets: Vec<Held>) -> Result<Response, 
                 .as_ref()
                 .map(|_| ticket.seat.admits.day_times.iter().filter_map(calendar_day).collect()),
             venue: shows.venue(ticket),
-            seat: match ticket.seat.admits.days {
-                Some(_) => ticket.seat.kind_in(&ticket.title, &ticket.category),
-                None => ticket.seat.place(),
+            seat: match ticket.seat.place() {
+                place if place.is_empty() && shows.get(ticket).is_some() => {
+                    ticket.seat.kind_in(&ticket.title, &ticket.category)
+                }
+                place => place,
             },
             notes: shows.notes(ticket).lines(),
             page: format!("/my/tickets/{}", ticket.ticket_id),

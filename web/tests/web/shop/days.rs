@@ -171,3 +171,13 @@ async fn the_organisers_files_have_each_day_and_each_add_on() {
     assert_eq!(file.html.lines().count(), 2);
     organiser.get(&format!("{here}/answers")).await.is(200).has("<td>XXL</td><td>1</td>");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_calendar_lists_a_standing_ticket_next_to_an_add_on() {
+    let ((_, api), (buyer, client)) = (Browser::with_client().await, Browser::with_client().await);
+    let (show, [pass, _, _, workshop]) = festival(&api).await;
+    one_of_each(&show, &client, &[&pass, &workshop]).await;
+    let file = buyer.get(&format!("/my/tickets/{}/calendar.ics", show.id)).await.is(200).html.replace("\r\n ", "");
+    let description = file.lines().find(|line| line.starts_with("DESCRIPTION:")).unwrap();
+    assert!(description.contains("Pass") && description.contains("Workshop"), "{description}");
+}
