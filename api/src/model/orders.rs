@@ -149,6 +149,9 @@ pub struct OrderView<'a> {
     pub ticket: Option<LineView<'a>>,
     pub tickets: Vec<LineView<'a>>,
     pub total: Price,
+    /// For a show's staff, whose `total` has only that show's tickets: the price of the order's tickets for the
+    /// organiser's other shows. Absent if it has none.
+    pub other_shows_total: Option<Price>,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     /// The amount refunded so far. While the order is complete, this is a partial refund.

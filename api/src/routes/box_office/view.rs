@@ -219,6 +219,13 @@ impl ShowOrder {
         let price = |minor: u64| Price::new(minor, self.order.currency);
         view.tickets.retain(|line| is_own(line.id));
         view.total = price(self.order.lines.iter().filter(|it| is_own(it.ticket)).map(|it| it.price_minor).sum());
+        let organiser_of =
+            |id: TicketId| self.details.ticket(id).filter(|it| it.allocation.is_some()).map(|it| it.seller);
+        if let Some(organiser) = self.own.iter().find_map(|(id, _)| organiser_of(*id)) {
+            let others =
+                self.order.lines.iter().filter(|it| !is_own(it.ticket) && organiser_of(it.ticket) == Some(organiser));
+            view.other_shows_total = others.map(|it| it.price_minor).reduce(|sum, minor| sum + minor).map(price);
+        }
         for refund in &mut view.refunds {
             refund.tickets.retain(|line| is_own(line.ticket_id));
             refund.amount_minor = refund.tickets.iter().map(|line| line.amount_minor).sum();

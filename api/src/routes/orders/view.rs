@@ -61,6 +61,7 @@ impl<'a> OrderView<'a> {
             ticket: tickets.first().cloned(),
             tickets,
             total: Price::new(order.total_minor(), order.currency),
+            other_shows_total: None,
             currency: order.currency,
             refunded: (order.refunded_minor > 0).then(|| Price::new(order.refunded_minor, order.currency)),
             charged_back: false,

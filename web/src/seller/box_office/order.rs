@@ -20,6 +20,7 @@ use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
+use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::open_payment::OpenPaymentExt;
 use crate::ui::views::{

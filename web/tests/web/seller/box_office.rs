@@ -368,3 +368,17 @@ async fn an_order_whose_capture_is_retried_is_not_shown_as_paid() {
     buyer.post("/api/payments", json!({"orderId": order, "token": "tok_captureFails"})).await.is(201);
     theatre.get(&format!("/orders/{order}")).await.has("Payment not collected yet").has_not("Refund tickets");
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_order_that_an_exchange_has_split_names_the_sum_for_its_other_date() {
+    let mut theatre = Theatre::open().await;
+    let order = theatre.issue(json!({"ticketIds": theatre.seats[..3], "method": "cash"})).await;
+    theatre.get(&format!("/orders/{order}")).await.has("<dt>Total</dt><dd>$120.00");
+    let mut later = Show::draft(&theatre.show.organiser, json!({"productionId": theatre.show.id})).await;
+    let floor = later.category(json!({"name": "Floor", "price": 10, "capacity": 5})).await;
+    later.publish().await;
+    let exchange = json!({"ticketIds": [theatre.seats[0]], "to": {"showId": later.id, "categoryId": floor}});
+    theatre.show.send("POST", &format!("/orders/{order}/exchange"), exchange).await.is(200);
+    let page = theatre.organiser.get(&format!("/sell/shows/{}/orders/{order}", later.id)).await.is(200);
+    page.has("Total for this date</dt><dd>$40.00").has("For other dates</dt><dd>$80.00");
+}
