@@ -23,7 +23,7 @@ use crate::seller::organiser::bank_account;
 use crate::shop::bank_transfer::pdf_or;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::Form;
-use crate::ui::views::{BankTransferExt, IssuedExt, Order, OrderExt, SeatExt};
+use crate::ui::views::{BankTransferExt, IssuedExt, Order, OrderExt, SeatExt, Show};
 use crate::ui::visit::{Visit, go};
 use crate::ui::{back_office, money, price, shown, time_field};
 
@@ -178,9 +178,18 @@ pub async fn confirm(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<R
     settled(&visit, &ids, &form, confirm_amount(&visit, &ids, &form).await).await
 }
 
+/// Returns whether a time to pay is still possible. It is at the latest the show's start.
+pub fn has_time_to_pay(visit: &Visit, show: &Show) -> bool {
+    show.as_seat().starts_ms() > Some(visit.now_ms())
+}
+
 /// Returns the body with a form's time to pay, if it has one.
 async fn pay_by(visit: &Visit, show: &str, form: &Form) -> Result<Value, PageError> {
-    let zone = read_show(visit, show).await?.as_seat().zone();
+    let show = read_show(visit, show).await?;
+    if !has_time_to_pay(visit, &show) {
+        return Err(PageError::conflict("show_begun", "The event has begun, so no time is left for a bank transfer"));
+    }
+    let zone = show.as_seat().zone();
     let pay_by = time_field::read(form, PAY_BY, Some(&zone), None)?.and_then(moment::rfc3339);
     Ok(pay_by.map_or(json!({}), |time| json!({ PAY_BY: time })))
 }
@@ -253,10 +262,10 @@ pub async fn pdf(visit: Visit, Path(ids): Path<Ids>) -> Result<Response, PageErr
 /// Holds the tickets of the counter's form, whose `body` would issue them, and sends the payment request. Both steps can
 /// be repeated, so a form that is sent again continues.
 pub async fn order_at_counter(visit: &Visit, show: &str, form: &Form, mut body: Value) -> Result<Response, PageError> {
+    let pay_by = pay_by(visit, show, form).await?;
     if let Some(field) = ["name", "email"].into_iter().find(|field| form.get(field).is_empty()) {
         return Err(PageError::field(field, "required", "A bank transfer needs the customer’s name and email"));
     }
-    let pay_by = pay_by(visit, show, form).await?;
     body.as_object_mut().and_then(|body| body.remove("method"));
     body["hold"] = true.into();
     let issue = visit.api.post(format!("/api/shows/{}/issue", encoded(show)), body);

@@ -73,7 +73,7 @@ struct CounterPage {
     sale: Option<Sale>,
     /// The code whose discount the total has. May be empty.
     applied: String,
-    /// The organiser has an account to which customers can transfer.
+    /// The organiser has an account to which customers can transfer, and the show has not begun.
     takes_transfers: bool,
     form_state: FormState,
     key: String,
@@ -99,6 +99,8 @@ impl CounterPage {
         let categories = show.categories.iter().filter(|it| map.as_ref().is_none_or(|map| is_beside(map, it)));
         let offers = Offer::all(&show, categories, visit.now_ms());
         let account = bank_account::of_workplace(visit).await;
+        let takes_transfers =
+            account.permitted && account.iban.is_some() && bank_transfers::has_time_to_pay(visit, &show);
         let (chrome, form_state, key) =
             (Chrome::new(visit, back_office::BOX_OFFICE), FormState::default(), fresh_key());
         Ok(CounterPage {
@@ -109,7 +111,7 @@ impl CounterPage {
             sale,
             proposed: None,
             applied: String::new(),
-            takes_transfers: account.permitted && account.iban.is_some(),
+            takes_transfers,
             form_state,
             key,
             notice: "",

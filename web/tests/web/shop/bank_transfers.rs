@@ -350,6 +350,20 @@ async fn the_counter_sends_a_school_its_request_and_keeps_no_hold_of_a_rejected_
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_counter_offers_no_bank_transfer_once_the_show_has_begun() {
+    let club = Club::open(true, 25).await;
+    let starts_at = rfc3339(holdfast_testkit::clock::now_ms() - 3_600_000);
+    let mut begun = Show::draft(&club.show.organiser, json!({"startsAt": starts_at, "saleEndsAt": tonight()})).await;
+    begun.category(json!({"name": "Pass", "price": 20, "capacity": 8})).await;
+    begun.publish().await;
+    let counter = format!("/sell/shows/{}/box-office", begun.id);
+    let page = club.owner.get(&counter).await.is(200).has_not("Order by bank transfer");
+    let count = format!("count:{}", page.after("name=\"count:"));
+    let typed = [(count.as_str(), "1"), ("method", "bank_transfer")];
+    club.owner.answer(page, &format!("{counter}/issue"), &typed).await.is(409).has("The event has begun");
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_forms_set_the_permission_the_account_and_the_terms() {
     let mut club = Club::without_account(false).await;
     let (owner, id) = (&club.owner, club.show.organiser.user_id().await);
