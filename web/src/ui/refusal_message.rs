@@ -10,12 +10,8 @@ pub fn refusal_message(error: &PageError) -> String {
     if error.code() == shown::CHANGED {
         return shown::difference(error);
     }
-    let number = |name| error.member_as::<u32>(name);
-    if let Some(count) = number("together") {
+    if let Some(count) = error.member_as::<u32>("together") {
         return t!("event-only-count-left-together", count);
-    }
-    if let Some((max, held)) = number("max").zip(number("held")).filter(|_| error.code() == "add_on_limit") {
-        return t!("event-add-on-limit", max, held);
     }
     let known = message_of(error.code()).map(str::to_string);
     known.unwrap_or_else(|| holdfast_language::sentence(error.message()))

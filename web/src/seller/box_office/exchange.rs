@@ -3,6 +3,7 @@
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
+use holdfast_ledger::id::TicketId;
 use http::Uri;
 
 use serde_json::json;
@@ -97,6 +98,18 @@ impl ExchangePage {
         }
     }
 
+    /// Returns why the exchange was rejected. An add-on that cannot go along is named.
+    fn refusal(&self, error: &PageError) -> String {
+        let add_on = error.member_as::<TicketId>("ticketId").filter(|_| error.code() == "add_on_unavailable");
+        let line = self.order.tickets.iter().find(|line| Some(line.id) == add_on);
+        match line.and_then(|line| line.category.category_name.as_deref()) {
+            Some(name) => {
+                format!("The new date has no free add-on “{name}”. Untick it to leave it on its date, or refund it.")
+            }
+            None => refusal_message(error),
+        }
+    }
+
     fn is_chosen(&self, category: &Category) -> bool {
         self.target.categories.len() == 1 || self.form_state.is("category", &category.id)
     }
@@ -133,7 +146,7 @@ pub async fn save(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Resp
         Ok(_) => Ok(go(&format!("/sell{}?done=exchange", path(&(target.to, ids.1))))),
         Err(error) if error.is_correctable() => {
             let shown = ExchangePage::read(&visit, &ids, target).await?;
-            page(error.status, &ExchangePage { form_state: sent, alert: refusal_message(&error), ..shown })
+            page(error.status, &ExchangePage { form_state: sent, alert: shown.refusal(&error), ..shown })
         }
         Err(error) => Err(error),
     }

@@ -24,6 +24,7 @@ mod overview;
 pub mod page;
 pub mod plan;
 pub mod plan_cache;
+mod refusal;
 pub mod seat_map;
 mod seat_prices;
 pub mod staff_seats;

@@ -15,6 +15,7 @@ use super::kept::KeptChoice;
 use super::kinds::{Kind, PRICE_CHANGED, category_id, choice, party_max, quantity};
 use super::map::SeatMap;
 use super::offer::{BestSeats, Offer};
+use super::refusal;
 use super::seat_map;
 use super::seat_prices::SeatPrices;
 use super::unpaid::{self, Released};
@@ -210,8 +211,10 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
     if shown.offers.iter().any(|offer| offer.id == category_id(form) && offer.shortage.is_none() && !offer.is_add_on) {
         shown.chosen = category_id(form).to_string();
     }
-    let alert =
-        if error.code() == "above_max_price" { format!("{}.", t!(PRICE_CHANGED)) } else { refusal_message(&error) };
+    let alert = match error.code() {
+        "above_max_price" => format!("{}.", t!(PRICE_CHANGED)),
+        _ => refusal::of_category(&shown.show, form, &error).unwrap_or_else(|| refusal_message(&error)),
+    };
     page(error.status, &OrganisedPage { alert, ..shown })
 }
 

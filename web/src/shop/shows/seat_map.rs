@@ -13,6 +13,7 @@ use super::kept::KeptChoice;
 use super::kinds::{Kind, NAMED, SEEN_DISCOUNT, STANDARD, check_discount, quantity_of, standing_parties};
 use super::map::SeatMap;
 use super::offer::Offer;
+use super::refusal;
 use super::seat_prices::{PRICE, SeatPrices, lacks_price, order_lines};
 use super::stock_cache::StockCache;
 use super::unpaid::{self, Released};
@@ -213,6 +214,8 @@ async fn rejected(visit: &Visit, id: &str, uri: &Uri, form: &Form, error: PageEr
         shown.code.problem.into()
     } else if ["price_changed", "above_max_price"].contains(&error.code()) {
         t!("event-price-changed-meanwhile-nothing-held").into()
+    } else if let Some(message) = refusal::of_category(&shown.show, form, &error) {
+        message
     } else if let (Some(count), Some(0)) = (error.member_as::<u64>("max"), error.member_as::<u64>("held")) {
         match quantity_of(form.fields(), "") {
             0 => t!("event-choose-at-most-count-seats", count),

@@ -53,7 +53,7 @@ async fn an_organiser_sets_days_and_a_buyer_sees_them() {
 #[tokio::test(start_paused = true)]
 async fn an_organiser_limits_an_add_on_and_buyers_get_no_more() {
     let ((organiser, api), (buyer, _)) = (Browser::with_client().await, Browser::signed_up().await);
-    let (show, ids) = festival(&api).await;
+    let (mut show, ids) = festival(&api).await;
     let (public, add_on) = (format!("/shows/{}", show.id), &ids[3]);
     let (edit, best) = (format!("/sell{public}/categories/{add_on}/edit"), format!("{public}/best"));
     let [pass, first, _, workshop] = [0, 1, 2, 3].map(|at| format!("standard-{}", ids[at]));
@@ -64,8 +64,12 @@ async fn an_organiser_limits_an_add_on_and_buyers_get_no_more() {
     organiser.get(&edit).await.has("value=\"7\"").has("2099-01-02T18:00");
 
     buyer.get(&public).await.is(200).has("max=\"7\"").has("On sale until Fri 2 Jan");
-    buyer.submit(&public, &best, &[(&pass, "1"), (&workshop, "8")]).await.is(409).has("limited to 7 for each buyer");
+    buyer.submit(&public, &best, &[(&pass, "1"), (&workshop, "8")]).await.is(409).has("“Workshop” is limited to 7");
     buyer.submit(&public, &best, &[(&pass, "2"), (&first, "2")]).await.is(409).has("for your choice in total: 3");
+
+    let open = buyer.get(&public).await;
+    show.send("PUT", &format!("/categories/{add_on}"), json!({"saleEndsAt": "2020-01-01T00:00:00Z"})).await.is(200);
+    buyer.answer(open, &best, &[(&pass, "1"), (&workshop, "1")]).await.is(409).has("The sale of “Workshop” has ended");
 }
 
 #[tokio::test(start_paused = true)]
@@ -82,7 +86,7 @@ async fn an_exchange_takes_the_ticked_add_ons_along() {
     let form = format!("{action}?to={}", later.id);
     let both = [("category", &*floor), ("old", ticket), ("old", add_on)];
     organiser.get(&form).await.is(200).has("A ticked add-on goes along");
-    organiser.submit(&form, &action, &both).await.is(409).has("no free add-on of the same name");
+    organiser.submit(&form, &action, &both).await.is(409).has("no free add-on “Workshop”");
 
     later.category(json!({"name": "Workshop", "price": 0, "capacity": 5, "days": []})).await;
     organiser.submit(&form, &action, &both).await.is(303);
