@@ -1,6 +1,6 @@
 // Shows the result of a scan: on the whole screen, with a sound.
 
-import { door } from "./gate-store.js";
+import { door, nowMs } from "./gate-store.js";
 import { seatsLabel, t } from "./texts.js";
 
 /**
@@ -29,13 +29,15 @@ const DAY = { weekday: "short", day: "numeric", month: "short" };
 /** @param {string} time */
 const day = (time) => atVenue(time, DAY);
 
+/** @param {Ticket} [ticket] */
+const daysOf = (ticket) => (door()?.dayTimes ?? []).filter(({ number }) => ticket?.days?.includes(number));
+
 /**
  * Names the days on which a ticket admits; empty unless it names some.
  * @param {Ticket} [ticket]
  */
 export function namedDays(ticket) {
-  const days = (door()?.dayTimes ?? []).filter(({ number }) => ticket?.days?.includes(number));
-  return days.map(({ date }) => new Date(date).toLocaleString(document.documentElement.lang, { ...DAY, timeZone: "UTC" })).join(" · ");
+  return daysOf(ticket).map(({ date }) => new Date(date).toLocaleString(document.documentElement.lang, { ...DAY, timeZone: "UTC" })).join(" · ");
 }
 
 /**
@@ -94,7 +96,9 @@ export function screenOf({ admitted, reason, ticket, eventName, startsAt }) {
   let [heading, explanation] = [words?.dataset.heading ?? t("not-valid"), words?.textContent ?? ""];
   if (reason === "admitted" && ticket?.admittedAt) heading = t("door-already-in-at-entry", { entry: [clock(ticket.admittedAt), ticket.gate].filter(Boolean).join(", ") });
   if (reason === "other_day" && startsAt) heading = t("door-for-another-day-day", { day: namedDays(ticket) || day(startsAt) });
-  if (reason === "other_day" && namedDays(ticket)) explanation = t("door-stays-valid-on-its-days");
+  if (reason === "admitted" && ticket && (ticket.days ?? door()?.dayTimes ?? []).length > 1) explanation = t("door-counts-once-a-day");
+  const lastDay = daysOf(ticket).at(-1);
+  if (reason === "other_day" && lastDay) explanation = Date.parse(lastDay.endsAt) <= nowMs() ? t("door-its-last-day-is-over") : t("door-stays-valid-on-its-days");
   if (reason === "other_show" && eventName && startsAt) explanation = t("door-not-used-up-used-up", { name: eventName, day: day(startsAt), clock: clock(startsAt) });
   return { tone: "bad", heading, explanation, ticket };
 }

@@ -22,7 +22,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Seat, SeatExt, Ticket, order_number};
+use crate::ui::views::{Seat, SeatExt, Ticket, days_are_over, order_number};
 use crate::ui::visit::Visit;
 use crate::ui::when::{Moment, MomentExt, VenueTime};
 
@@ -195,6 +195,10 @@ impl VerifyPage {
     fn show_of_button(&self) -> String {
         let own = self.answer.as_ref().and_then(|answer| answer.seat.show_id);
         own.filter(|_| !self.is_other_day()).map_or_else(|| self.show.clone(), |id| id.to_string())
+    }
+
+    fn is_after_its_days(&self) -> bool {
+        self.answer.as_ref().is_some_and(|it| days_are_over(&it.seat.admits.day_times, self.chrome.visit.now_ms()))
     }
 
     fn is_other_show(&self) -> bool {

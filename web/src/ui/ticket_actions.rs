@@ -4,6 +4,7 @@ use holdfast_language::t;
 use holdfast_ledger::outcome::Obstacle;
 
 use super::held::Held;
+use super::views::days_are_over;
 use crate::client::error::translated;
 
 /// The obstacles that a ticket can have while its holder sees it.
@@ -36,11 +37,11 @@ pub trait HeldActionsExt {
     /// Returns why the ticket cannot be sent, as a sentence.
     fn why_not_send(&self) -> Option<String>;
     /// Returns why the ticket cannot be resold, as a sentence.
-    fn why_not_resell(&self) -> Option<String>;
+    fn why_not_resell(&self, now_ms: u64) -> Option<String>;
     /// Returns whether to link to the resale. A capture takes moments, so the link is there right after the purchase.
     fn offers_resale(&self) -> bool;
     /// Returns the sentence that stands in place of a missing link, unless the reason is obvious.
-    fn note(&self) -> Option<String>;
+    fn note(&self, now_ms: u64) -> Option<String>;
 }
 
 impl HeldActionsExt for Held {
@@ -48,17 +49,46 @@ impl HeldActionsExt for Held {
         self.cannot_send.as_deref().map(message)
     }
 
-    fn why_not_resell(&self) -> Option<String> {
-        self.cannot_resell.as_deref().map(message)
+    fn why_not_resell(&self, now_ms: u64) -> Option<String> {
+        let code = self.cannot_resell.as_deref()?;
+        // The obstacle's own message is about the whole event, and about transfers too.
+        Some(match code == Obstacle::Closed.code() && self.cannot_send.is_none() {
+            true if days_are_over(&self.seat.admits.day_times, now_ms) => t!("transfer-last-day-is-over").into(),
+            true => t!("transfer-resale-has-ended").into(),
+            false => message(code),
+        })
     }
 
     fn offers_resale(&self) -> bool {
         self.cannot_resell.as_deref().is_none_or(|code| code == Obstacle::NotCaptured.code())
     }
 
-    fn note(&self) -> Option<String> {
+    fn note(&self, now_ms: u64) -> Option<String> {
         let is_plain =
             |code: &str| [Obstacle::Admitted.code(), Obstacle::NothingPaid.code()].contains(&code) || self.received;
-        self.cannot_resell.as_deref().filter(|code| !self.offers_resale() && !is_plain(code)).map(message)
+        let is_needed = self.cannot_resell.as_deref().is_some_and(|code| !self.offers_resale() && !is_plain(code));
+        self.why_not_resell(now_ms).filter(|_| is_needed)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::ui::views::sample;
+
+    #[test]
+    fn a_ticket_that_can_be_sent_says_only_that_its_resale_has_ended() {
+        let day = json!({
+            "number": 1, "date": "1970-01-01",
+            "startsAt": "1970-01-01T00:00:00.000Z", "endsAt": "1970-01-01T00:00:01.000Z",
+        });
+        let ticket: Held = sample::response(json!({
+            "ticketId": "t", "orderNumber": "1", "title": "Friday", "cannotResell": "transfer_closed",
+            "days": [1], "dayTimes": [day],
+        }));
+        assert_eq!(ticket.note(999).unwrap(), "This ticket can no longer be resold.");
+        assert_eq!(ticket.note(1_000).unwrap(), "This ticket’s last day is over, so it can no longer be resold.");
     }
 }

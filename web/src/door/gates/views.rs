@@ -12,7 +12,7 @@ use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::markdown::label_text;
 use crate::ui::money::Count;
-use crate::ui::views::{Seat, SeatExt, named_days_label};
+use crate::ui::views::{Seat, SeatExt, days_are_over, named_days_label};
 use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
@@ -52,6 +52,8 @@ pub struct Door {
     pub name: String,
     pub venue: String,
     starts_at: Moment,
+    /// The ledger's time.
+    now: Moment,
     time_zone: String,
     #[serde(default)]
     pub day_times: Vec<DayView>,
@@ -114,6 +116,18 @@ impl Door {
     /// Returns the days that a ticket names; empty if it names none.
     pub fn days_of(&self, ticket: &DoorTicket) -> String {
         named_days_label(&self.day_times, ticket.seat.admits.days.as_deref().unwrap_or_default())
+    }
+
+    /// Returns whether a ticket names days, and all have ended.
+    fn is_after_days_of(&self, ticket: &DoorTicket) -> bool {
+        let numbers = ticket.seat.admits.days.as_deref().unwrap_or_default();
+        let days = self.day_times.iter().filter(|day| numbers.contains(&day.number));
+        days_are_over(days, self.now.ms().unwrap_or_default())
+    }
+
+    /// Returns whether a ticket admits on several days.
+    fn admits_daily(&self, ticket: &DoorTicket) -> bool {
+        ticket.seat.admits.days.as_ref().map_or(self.day_times.len(), Vec::len) > 1
     }
 
     /// Returns one page of one of the door's lists, and the cursor of the next.
@@ -321,6 +335,12 @@ impl Scanned {
         match (self.reason.as_str(), &self.event_name, self.starts_at.as_ref().map(|start| door.at_venue(start))) {
             ("other_show", Some(name), Some(start)) => {
                 t!("door-not-used-up-used-up", name, day = start.day, clock = start.clock)
+            }
+            ("admitted", ..) if self.ticket.as_ref().is_some_and(|it| door.admits_daily(it)) => {
+                t!("door-counts-once-a-day").into()
+            }
+            ("other_day", ..) if self.ticket.as_ref().is_some_and(|it| door.is_after_days_of(it)) => {
+                t!("door-its-last-day-is-over").into()
             }
             _ if self.other_days(door).is_some() => t!("door-stays-valid-on-its-days").into(),
             _ => explanation.into(),

@@ -6,6 +6,7 @@ use holdfast_language::t;
 
 use super::show::{Category, Show};
 use crate::ui::money::Count;
+use crate::ui::when::MomentExt;
 
 /// Names days: `Sat 5 Jul and Sun 6 Jul`.
 pub fn days_label<'a>(days: impl IntoIterator<Item = &'a DayView>) -> String {
@@ -15,6 +16,12 @@ pub fn days_label<'a>(days: impl IntoIterator<Item = &'a DayView>) -> String {
 /// Names the days of a show that have these numbers.
 pub fn named_days_label(all: &[DayView], numbers: &[u32]) -> String {
     days_label(all.iter().filter(|day| numbers.contains(&day.number)))
+}
+
+/// Returns whether there are days, and all have ended.
+pub fn days_are_over<'a>(days: impl IntoIterator<Item = &'a DayView>, now_ms: u64) -> bool {
+    let end_ms = days.into_iter().last().and_then(|day| day.ends_at?.ms());
+    end_ms.is_some_and(|end_ms| end_ms <= now_ms)
 }
 
 impl Category {

@@ -18,7 +18,7 @@ mod ticket;
 
 pub use bank_transfer::BankTransferExt;
 pub use card::Card;
-pub use days::named_days_label;
+pub use days::{days_are_over, named_days_label};
 pub use holdfast_events::order_number::{order_id, order_number};
 pub use issued::{IssuedExt, method_label};
 pub use labels::{in_one_line, seat_label, seats_label};

@@ -185,3 +185,28 @@ async fn a_calendar_lists_a_standing_ticket_next_to_an_add_on() {
     let description = file.lines().find(|line| line.starts_with("DESCRIPTION:")).unwrap();
     assert!(description.contains("Pass") && description.contains("Workshop"), "{description}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_gate_says_that_a_day_is_over_and_that_a_pass_counts_once_a_day() {
+    let (organiser, api) = Browser::with_client().await;
+    let [start, end] = [clock::now_ms() - 49 * 3_600_000, clock::now_ms() + 30 * 3_600_000].map(rfc3339);
+    let mut show =
+        Show::draft(&api, json!({"startsAt": start, "endsAt": end, "saleEndsAt": end, "timeZone": "UTC"})).await;
+    let pass = show.category(json!({"name": "Pass", "price": 0, "capacity": 9})).await;
+    let first = show.category(json!({"name": "First", "price": 0, "capacity": 9, "days": [1]})).await;
+    show.publish().await;
+    let mut codes = Vec::new();
+    for id in [pass, first] {
+        let order =
+            show.send("POST", "/issue", json!({"quantity": 1, "categoryId": id, "method": "cash"})).await.is(201).id();
+        let tickets = show.send("GET", &format!("/orders/{order}/tickets"), json!(null)).await.is(200).body;
+        codes.push(tickets[0]["code"].as_str().unwrap().to_string());
+    }
+    let (staff, gate) = (Browser::new(), Gate::of(&api, &show.id, "Main").await.page());
+    let scan = format!("{gate}/scan");
+    for (at, words) in [(0, ">Come in</h2>"), (0, "<p>This ticket counts once a day."), (1, "<p>Its last day is over.")]
+    {
+        staff.submit(&gate, &scan, &[("code", codes[at].as_str())]).await.is(200).has(words);
+    }
+    organiser.submit("/verify", "/verify", &[("token", codes[1].as_str())]).await.has("<p>Its last day is over.");
+}
