@@ -113,6 +113,9 @@ async fn resale_offers_name_their_days_and_add_ons() {
     }
     let offers = Browser::new().get(&format!("/shows/{}/resale", show.id)).await.is(200);
     offers.has(", Workshop · Add-on, no admission").has(", Second · ");
+    let page = Browser::new().get(&format!("/shows/{}", show.id)).await.is(200).html;
+    let before = page.split_once("<section class=\"resale\"").unwrap().0;
+    assert_eq!(before.matches("<section").count(), before.matches("</section>").count(), "outside the side panel");
 }
 
 #[tokio::test(start_paused = true)]
