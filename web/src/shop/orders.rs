@@ -129,6 +129,11 @@ impl OrderPage {
         self.bank_offer.and_then(|offer| offer.pay_by).map(|time| self.order.at_venue(&time).text).unwrap_or_default()
     }
 
+    /// Returns the form that changes the buyer's name, with the saved one.
+    pub(super) fn saved_name(&self) -> FormState {
+        FormState::of(&[("name", self.order.name.as_deref().unwrap_or_default())])
+    }
+
     fn asks_buyer_name(&self) -> bool {
         self.questions.iter().any(|question| question.asked.is_buyer_name)
     }

@@ -182,7 +182,7 @@ async fn correct_email(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> R
 async fn correct_name(visit: Visit, Path(at): Path<OrderPath>, form: Form) -> Result<Response, PageError> {
     let name = format!("/api/orders/{}/name", encoded(&at.order));
     let edits = form.edits(&saved(&read(&visit, &at).await?, "name"));
-    let done = edits.send(visit.api.put(name, json!({ "name": form.get("name") }))).await;
+    let done = edits.send(visit.api.put(name, json!({ "name": edits.form.get("name") }))).await;
     at.respond(&visit, &form, done.map(|_| "name")).await
 }
 

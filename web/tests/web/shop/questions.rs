@@ -125,3 +125,23 @@ async fn a_ticket_has_its_name_wherever_one_is_chosen_and_the_receipt_has_the_fi
     office.get(&staff).await.has("Cleo · ").has_not("Ben · ");
     buyer.get(&order).await.has_not("Cleo");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_buyers_open_form_does_not_replace_a_name_that_staff_have_corrected() {
+    let ((_, mut organiser), (buyer, _)) = (Browser::with_client().await, Browser::signed_up().await);
+    let mut show = Show::draft(&organiser, json!({"asksName": true})).await;
+    show.category(json!({"name": "Standing", "price": 0, "capacity": 9})).await;
+    show.publish().await;
+    let order = buyer.hold(&page(&show), "best").await;
+    buyer.submit(&order, &format!("{order}/pay"), &[("name", "Ada")]).await.is(303);
+    let (name, answers) = (format!("{order}/name"), format!("{order}/answers"));
+    for (page, action) in [(&order, &name), (&answers, &answers)] {
+        organiser.put(&format!("/api{name}"), json!({"name": "Ada"})).await.is(204);
+        let (unedited, edited) = (buyer.get(page).await, buyer.get(page).await);
+        organiser.put(&format!("/api{name}"), json!({"name": "Ada King"})).await.is(204);
+        buyer.answer(unedited, action, &[("name", "Ada")]).await.is(303);
+        let back = buyer.answer(edited, action, &[("name", "Ada Byron")]).await.is(409);
+        buyer.answer(back.has("Changed meanwhile to “Ada King”"), action, &[("name", "Ada Byron")]).await.is(303);
+        assert_eq!(show.organiser.get(&show.path("/guests")).await.body[0]["name"], "Ada Byron");
+    }
+}

@@ -26,7 +26,6 @@ const SINGLE_VALUES: &[&str] = &[
     "seller/selling/new_show/drafts.rs",
     "seller/selling/seller_name.rs",
     "seller/webhooks.rs",
-    "shop/buyer_name.rs",
     "shop/orders.rs",
 ];
 
