@@ -769,6 +769,7 @@ order-what-paid-them-goes = Der Betrag geht auf Ihr Zahlungsmittel zurück. Sie 
 order-this-event-has-moved = Diese Veranstaltung wurde verlegt
 order-tickets-stay-valid-if = Ihre Tickets bleiben gültig. Wenn Sie nicht kommen können, <link>beantragen Sie eine Erstattung</link> bis { $deadline }: Sie wird sofort gewährt.
 order-ticket-changed-since-chose = Ein Ticket hat sich seit Ihrer Auswahl geändert
+order-event-changed-since-chose = Die Veranstaltung hat sich seit Ihrer Auswahl geändert
 you-chose = Ihre Auswahl
 order-it-is-now = Jetzt
 order-time-left-pay-time = Noch { $time } Min. reserviert

@@ -762,6 +762,7 @@ order-what-paid-them-goes = What you paid for them goes back the way that you pa
 order-this-event-has-moved = This event has moved
 order-tickets-stay-valid-if = Your tickets stay valid. If you cannot come, <link>ask for a refund</link> before { $deadline }: it is granted at once.
 order-ticket-changed-since-chose = A ticket has changed since you chose it
+order-event-changed-since-chose = The event has changed since you chose your tickets
 you-chose = You chose
 order-it-is-now = It is now
 order-time-left-pay-time = Time left to pay: { $time }

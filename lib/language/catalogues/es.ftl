@@ -773,6 +773,7 @@ order-what-paid-them-goes = Lo que pagaste vuelve a tu medio de pago. No tienes 
 order-this-event-has-moved = Este evento se ha reprogramado
 order-tickets-stay-valid-if = Tus entradas siguen siendo válidas. Si no puedes asistir, <link>solicita un reembolso</link> antes del { $deadline }: se concede al instante.
 order-ticket-changed-since-chose = Una entrada ha cambiado desde que la elegiste
+order-event-changed-since-chose = El evento ha cambiado desde que elegiste tus entradas
 you-chose = Elegiste
 order-it-is-now = Ahora es
 order-time-left-pay-time = Tiempo para pagar: { $time }

@@ -5,6 +5,7 @@ pub mod bank_transfer;
 mod buyer_name;
 pub mod calendar;
 mod catalogue;
+mod changed_lines;
 mod checkout;
 pub mod embed;
 pub mod guest;

@@ -18,6 +18,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::bank_transfer::{self, obstacle_text};
+use super::changed_lines::{self, ChangedLine};
 use super::checkout::Checkout;
 use super::order_changes::OrderChangesExt;
 use super::placing::IN_THE_WAY;
@@ -113,6 +114,10 @@ impl OrderPage {
                 line.was = Some(changed.before);
             }
         }
+    }
+
+    fn changed_lines(&self) -> Vec<ChangedLine> {
+        changed_lines::distinct(&self.order.tickets)
     }
 
     /// Returns whether the checkout shows the bank transfer in place of the cards.

@@ -213,3 +213,17 @@ async fn a_gate_says_that_a_day_is_over_and_that_a_pass_counts_once_a_day() {
     }
     organiser.submit("/verify", "/verify", &[("token", codes[1].as_str())]).await.has("<p>Its last day is over.");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_checkout_names_a_move_once_for_all_its_lines() {
+    let ((_, api), (buyer, _)) = (Browser::with_client().await, Browser::signed_up().await);
+    let (mut show, ids) = festival(&api).await;
+    let public = format!("/shows/{}", show.id);
+    let [pass, _, second, workshop] = ids.map(|id| format!("standard-{id}"));
+    let chosen = [(&*pass, "2"), (&*second, "1"), (&*workshop, "1")];
+    let order = buyer.submit(&public, &format!("{public}/best"), &chosen).await.is(303).location;
+    let open = buyer.get(&order).await;
+    show.send("PATCH", "", json!({"startsAt": "2099-08-01T14:00"})).await.is(200);
+    let page = buyer.answer(open, &format!("{order}/pay"), &[]).await.is(409).has("The event has changed");
+    assert_eq!(page.has("1 Aug 2099").html.matches("<dt>You chose").count(), 1);
+}
