@@ -120,6 +120,8 @@ pub struct AnsweredTicket {
     pub section: Option<String>,
     pub row: Option<String>,
     pub seat: Option<String>,
+    /// The numbers of its show's days on which it admits. Absent for all days, and empty for an add-on.
+    pub days: Option<Vec<u32>>,
 }
 
 /// An answer on a guest list.

@@ -101,6 +101,7 @@ pub fn views(
                 section: ticket.details.section,
                 row: ticket.details.row,
                 seat: ticket.details.seat,
+                days: ticket.tagged.days.map(|days| days.numbers().collect()),
             }),
         });
     }

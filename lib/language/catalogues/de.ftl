@@ -590,6 +590,7 @@ order-may-take-bank-few = Die Gutschrift bei Ihrer Bank kann einige Tage dauern.
 order-enter-your-name = Geben Sie Ihren Namen ein
 order-name-on-the-ticket = Name auf dem Ticket
 order-ticket-number = Ticket { $number }
+order-add-on-number = Extra { $number }
 order-optional = (optional)
 order-tick-this-to-continue = Kreuzen Sie dies an, um fortzufahren.
 order-names-and-answers = Namen und Angaben

@@ -583,6 +583,7 @@ order-may-take-bank-few = It may take your bank a few days to show it.
 order-enter-your-name = Enter your name
 order-name-on-the-ticket = Name on the ticket
 order-ticket-number = Ticket { $number }
+order-add-on-number = Add-on { $number }
 order-optional = (optional)
 order-tick-this-to-continue = Tick this to continue.
 order-names-and-answers = Names and answers

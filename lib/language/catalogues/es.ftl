@@ -598,6 +598,7 @@ order-may-take-bank-few = Tu banco puede tardar unos días en mostrarlo.
 order-enter-your-name = Escribe tu nombre
 order-name-on-the-ticket = Nombre en la entrada
 order-ticket-number = Entrada { $number }
+order-add-on-number = Extra { $number }
 order-optional = (opcional)
 order-tick-this-to-continue = Marca esta casilla para continuar.
 order-names-and-answers = Nombres y respuestas

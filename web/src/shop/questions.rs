@@ -83,11 +83,18 @@ impl Field {
 pub fn fields(asked: Vec<AnswerView>) -> Vec<Field> {
     let mut fields: Vec<Field> = asked.into_iter().map(Field::new).collect();
     let tickets = fields.chunk_by_mut(|one, next| one.asked.ticket_id == next.asked.ticket_id);
+    let mut add_ons = 0_usize;
     for (number, fields) in (1_usize..).zip(tickets.filter(|fields| fields[0].asked.ticket.is_some())) {
         let Some(ticket) = &fields[0].asked.ticket else { continue };
         let [section, row] = [&ticket.section, &ticket.row].map(|name| name.as_deref().unwrap_or_default());
         let place = ticket.seat.as_deref().map_or(ticket.title.clone(), |seat| seats_label(section, row, &[seat]));
-        fields[0].heading = in_one_line(&[t!("order-ticket-number", number = number), place]);
+        let numbered = if ticket.days.as_ref().is_some_and(Vec::is_empty) {
+            add_ons += 1;
+            t!("order-add-on-number", number = add_ons)
+        } else {
+            t!("order-ticket-number", number = number - add_ons)
+        };
+        fields[0].heading = in_one_line(&[numbered, place]);
         if let Some(name) = fields.iter_mut().find(|field| number == 1 && field.is(KindName::Name)) {
             name.follows_name = true;
         }

@@ -145,3 +145,16 @@ async fn a_buyers_open_form_does_not_replace_a_name_that_staff_have_corrected() 
         assert_eq!(show.organiser.get(&show.path("/guests")).await.body[0]["name"], "Ada Byron");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn add_ons_are_numbered_apart_from_tickets() {
+    let ((_, organiser), (buyer, client)) = (Browser::with_client().await, Browser::with_client().await);
+    let note = json!({"label": "Note", "kind": "text", "per": "ticket", "categories": ["Pass", "Shirt"]});
+    let mut show = Show::draft(&organiser, json!({ "questions": [note] })).await;
+    let pass = show.category(json!({"name": "Pass", "price": 20, "capacity": 9})).await;
+    let shirt = show.category(json!({"name": "Shirt", "price": 20, "capacity": 9, "days": []})).await;
+    show.publish().await;
+    let parties = [shirt, pass].map(|id| json!({"categoryId": id, "quantity": 1}));
+    let order = show.order(&client, json!({ "parties": parties })).await.is(201).id();
+    buyer.get(&format!("/orders/{order}")).await.is(200).has(">Ticket 1 · ").has(">Add-on 1 · ").has_not("Ticket 2");
+}
