@@ -6,7 +6,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::{TicketId, UserId};
-use holdfast_ledger::version::{SERVED_MIN, Version};
+use holdfast_ledger::version::{SERVED_MIN, Version, is_raised};
 use holdfast_raft::node::Consistency;
 
 use crate::app::clock::ReadTime;
@@ -49,6 +49,7 @@ impl Views {
         let external_id = ticket.external_id.as_deref().filter(|_| self.reader == Some(ticket.seller));
         TicketView {
             external_id: external_id.map(Cow::from),
+            sale_ends_at: self.end_of_day_resale(ticket).or(ticket.details.sale_ends_ms).map(rfc3339),
             sale_ended: self.has_ended(ticket).then_some(true),
             ..TicketView::new(id, ticket)
         }
@@ -57,7 +58,13 @@ impl Views {
     /// Returns whether the sale of a ticket has ended, although it is neither sold nor withdrawn.
     pub fn has_ended(&self, ticket: &Ticket) -> bool {
         let is_open = !ticket.withdrawn && !matches!(ticket.holding, Holding::Sold { .. });
-        is_open && self.has_passed(ticket.sale_ends_ms(self.version))
+        is_open && self.has_passed(self.end_of_day_resale(ticket).or(ticket.sale_ends_ms(self.version)))
+    }
+
+    /// Returns the end of the last day of a day ticket's listing, if its show sells for longer.
+    fn end_of_day_resale(&self, ticket: &Ticket) -> Option<u64> {
+        let day = ticket.day_spans.last().filter(|_| ticket.resale_of.is_some() && is_raised(self.version))?;
+        day.ends_ms.filter(|ends_ms| ticket.sale_ends_ms(self.version).is_none_or(|sale_ms| *ends_ms < sale_ms))
     }
 
     /// Returns whether the sale of a new ticket with these details would have ended already. The rule is that of

@@ -184,3 +184,19 @@ async fn a_ticket_that_was_never_paid_is_not_called_refunded() {
         assert_eq!(gate.get("conflicts").await.is(200).body[0]["reason"], reason);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_sale_of_a_day_tickets_listing_ends_with_its_day() {
+    let (organiser, mut buyer) = (Client::new().await, Client::new().await);
+    let end = "2031-07-06T23:00";
+    let times = json!({"startsAt": "2031-07-04T14:00", "endsAt": end, "saleEndsAt": end, "timeZone": "Europe/Berlin"});
+    let mut show = Show::draft(&organiser, times).await;
+    show.category(json!({"name": "Friday", "price": 20, "capacity": 9, "days": [1]})).await;
+    show.publish().await;
+    let bought = buy(&show, &buyer, 1).await;
+    let [order, ticket] = ["orderId", "ticketId"].map(|field| bought[0][field].as_str().unwrap());
+    buyer.until(&format!("/api/orders/{order}/tickets"), |read| read.body[0]["cannotResell"].is_null()).await;
+    buyer.post(&format!("/api/tickets/{ticket}/resale"), json!({"price": 20})).await.is(201);
+    let listings = buyer.get(&show.path("/resale")).await.is(200).body;
+    assert_eq!(listings[0]["saleEndsAt"], "2031-07-05T03:00:00.000Z");
+}
