@@ -116,7 +116,13 @@ pub struct KeptTicket {
     pub order: String,
     pub name: String,
     pub title: String,
+    /// In English. Empty if it has none.
+    #[serde(default)]
+    pub seat: String,
     pub reason: KeptReason,
+    /// Only a part of its price was refunded, so it is still valid.
+    #[serde(default)]
+    pub is_partly_refunded: bool,
 }
 
 /// What has happened to a ticket since its import.
@@ -140,12 +146,11 @@ impl KeptTicket {
             (name, order) => format!("{name}, order {order}"),
         }
     }
-}
 
-impl KeptReason {
     /// Returns the reason in English.
-    pub fn words(self) -> &'static str {
-        match self {
+    pub fn words(&self) -> &'static str {
+        match self.reason {
+            KeptReason::Refunded if self.is_partly_refunded => "partly refunded, still valid",
             KeptReason::Admitted => "admitted",
             KeptReason::Exchanged => "exchanged",
             KeptReason::SentOn => "sent on",

@@ -42,7 +42,7 @@ choices! {
     StateOfPayments = ["open", "troubled"];
     StateTroubled = ["troubled"];
     StockStatus = ["available", "locked", "sold", "withdrawn", "kept_sold"];
-    DoubtTopic = ["barcode", "name", "date", "seat", "price", "unit", "columns", "new"];
+    DoubtTopic = ["barcode", "name", "date", "seat", "category", "price", "free", "unit", "columns", "new"];
     DateOrder = ["day", "month"];
     DecimalMark = ["point", "comma"];
 }

@@ -46,6 +46,8 @@ pub struct ImportProposal {
     pub leave_out_lines: Vec<u64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cents: Option<bool>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub barcode_prefix: Option<String>,
     #[serde(default)]
     pub confirm: Vec<String>,
 }

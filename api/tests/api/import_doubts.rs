@@ -81,3 +81,16 @@ async fn too_many_meanings_are_rejected_with_the_limit() {
     let rejected = send(&mut room(9).await, json!({"text": "name\nAda\n", "states": states})).await.is(400);
     assert!(rejected.text.contains("at most 64 KiB"), "{rejected:?}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_type_that_a_ticket_loses_is_a_warning() {
+    let mut show = draft().await;
+    let lawn = json!({"name": "Lawn", "price": 9, "capacity": 9, "prices": [{"name": "Child", "price": 5}]});
+    show.category(lawn).await;
+    let seen = preview(&mut show, json!({"text": "name,category,row,seat\nAda,Child,,\nBo,Floor,A,1\n"})).await;
+    let warnings = seen["warnings"].to_string();
+    assert!(
+        warnings.contains("prices are not imported, as on line 2") && warnings.contains("line 3 names another"),
+        "{seen}"
+    );
+}

@@ -108,10 +108,13 @@ pub struct SalesArgs {
     /// Date that a word in the column of dates means: its start, or the id of its show
     #[arg(long, value_name = "WORD=DATE", value_parser = pair, requires = "sold")]
     pub map_date: Vec<(String, String)>,
+    /// Beginning of the values that is no part of their barcodes, such as that of a link
+    #[arg(long, value_name = "TEXT", requires = "sold")]
+    pub barcode_prefix: Option<String>,
     /// The amounts are in cents
     #[arg(long, requires = "sold")]
     pub cents: bool,
-    /// Doubt that you have checked: barcode, name, date, seat, price, unit, columns or new
+    /// Doubt that you have checked: barcode, name, date, seat, category, price, free, unit, columns or new
     #[arg(long, value_name = "TOPIC", value_parser = topic, requires = "sold")]
     pub confirm: Vec<Topic>,
     /// Leave out the lines that have a word in a column, such as Product=Parking

@@ -53,6 +53,7 @@ fn body(args: &ImportArgs, bytes: &[u8]) -> Result<Value, Failure> {
         ("states", sales.state.iter().map(|(word, status)| (word.as_str(), status.name())).collect()),
         ("categories", sales.map_category.iter().cloned().collect()),
         ("dates", sales.map_date.iter().cloned().collect()),
+        ("barcodePrefix", json!(sales.barcode_prefix)),
         ("cents", json!(sales.cents.then_some(true))),
         ("confirm", sales.confirm.iter().map(|topic| topic.name()).collect()),
         ("leaveOut", json!(leave_out)),
@@ -77,8 +78,17 @@ fn flags(proposal: &ImportProposal) -> String {
     let words = words.map(|(column, word)| flag("leave-out", column, word));
     let lines = proposal.leave_out_lines.iter().map(|line| format!("--leave-out-line {line}"));
     let cents = proposal.cents.map(|_| "--cents".to_string());
+    let prefix = proposal.barcode_prefix.iter().map(|it| format!("--barcode-prefix '{}'", it.replace('\'', "'\\''")));
     let confirmed = proposal.confirm.iter().map(|topic| format!("--confirm {topic}"));
-    columns.chain(states).chain(words).chain(lines).chain(cents).chain(confirmed).collect::<Vec<_>>().join(" ")
+    columns
+        .chain(states)
+        .chain(words)
+        .chain(lines)
+        .chain(cents)
+        .chain(prefix)
+        .chain(confirmed)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// Prints the readings that give the expected number of tickets, each with its flags.
@@ -139,7 +149,10 @@ pub async fn import(
         note(&format!("Compare with the real ticket of your barcode: {name}; {starts}; {place}; price {price}"));
     }
     for kept in &preview.kept {
-        note(&format!("Stays, because it was {}: {}, {}", kept.reason.words(), kept.buyer(), kept.title));
+        note(
+            format!("Stays, because it was {}: {}, {} {}", kept.words(), kept.buyer(), kept.title, kept.seat)
+                .trim_end(),
+        );
     }
     let (bar, mut left) = (progress_bar(preview.left), preview.left);
     while left > 0 && !args.check {

@@ -3,6 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use super::doubt::{Doubt, Proposal, Topic};
 use super::fields::Field;
 use super::header::{BARCODE_CHARS, Header};
 use super::sale::Sale;
@@ -109,6 +110,21 @@ pub(super) fn inside(header: &Header, rows: &[Row], sample: &str) -> Option<(u64
     rows.iter().find_map(|row| Some((row.line, column(row)?)))
 }
 
+/// Returns a doubt if a barcode is the end of a value, and most values of its column have the same beginning.
+pub(super) fn prefix_doubt(header: &Header, rows: &[Row], sample: &str) -> Option<Doubt> {
+    let (line, at) = inside(header, rows, sample)?;
+    let prefix = code(rows.iter().find(|row| row.line == line)?.cell(at)).strip_suffix(sample)?;
+    let has_prefix = |row: &Row| value(row, at).is_empty() || code(row.cell(at)).starts_with(prefix);
+    let column = header.reference(at);
+    let is_common = 2 * rows.iter().filter(|row| has_prefix(row)).count() > rows.len();
+    let text = format!("The barcodes are the ends of the values under “{column}”, after “{prefix}”.");
+    let question = format!("Your barcode is the end of a longer text under “{column}”, on line {line}");
+    let answer =
+        Proposal { barcode_prefix: Some(prefix.into()), ..Proposal::reading(text, vec![(Field::Barcode, column)]) };
+    (is_common && prefix.chars().count() <= *BARCODE_CHARS.end())
+        .then(|| Doubt::new(Topic::Barcode, question, vec![answer]))
+}
+
 /// Returns the line of the valid ticket with a barcode, or says why there is none.
 pub(super) fn check(header: &Header, rows: &[Row], sales: &[Sale], sample: &str) -> Result<u64, String> {
     let found = sales.iter().filter(|sale| sale.barcode.as_deref() == Some(sample)).max_by_key(|sale| sale.is_valid());
@@ -135,7 +151,7 @@ pub(super) fn check(header: &Header, rows: &[Row], sales: &[Sale], sample: &str)
     if let Some((line, at)) = inside(header, rows, sample) {
         return Err(format!(
             "“{}” has this barcode only as a part of a longer text, on line {line}. If a scanner reads just that part, \
-             remove the rest from each value of the column. Otherwise printed tickets will not admit",
+             the rest must be cut off. Otherwise printed tickets will not admit",
             header.reference(at)
         ));
     }

@@ -12,25 +12,30 @@ pub enum Topic {
     Name,
     Date,
     Seat,
+    Category,
     Price,
+    /// Whether lines without a price were free.
+    Free,
     /// Whether amounts are in cents.
     Unit,
-    /// Columns that would give errors, and are not read.
+    /// Columns that would give errors, or a table with other columns, which are not read.
     Columns,
     /// Whether new tickets are those of an earlier import.
     New,
 }
 
 /// Each topic with its name, the field of a request that settles it, and what its confirmation says.
-const TOPICS: [(Topic, &str, &str, &str); 9] = [
+const TOPICS: [(Topic, &str, &str, &str); 11] = [
     (Topic::Count, "count", "expectedTickets", ""),
     (Topic::Barcode, "barcode", "sampleBarcode", "The printed tickets have no other barcodes."),
     (Topic::Name, "name", "columns.name", "No other column names the holders."),
     (Topic::Date, "date", "columns.starts_at", "No other column names the dates."),
     (Topic::Seat, "seat", "columns.seat", "The list names no other seats."),
+    (Topic::Category, "category", "columns.category", "No other column names the categories."),
     (Topic::Price, "price", "columns.price", "The prices are right as they are read."),
+    (Topic::Free, "free", "confirm", "The tickets without a price were free."),
     (Topic::Unit, "unit", "cents", "The amounts are not in cents."),
-    (Topic::Columns, "columns", "confirm", "The list is right without the columns that give errors."),
+    (Topic::Columns, "columns", "confirm", "The list is right without the part that is not read."),
     (Topic::New, "new", "confirm", "The new tickets are others than those that were imported before."),
 ];
 
@@ -69,6 +74,7 @@ pub struct Proposal {
     pub leave_out: Vec<(String, Vec<String>)>,
     pub left_out_lines: Vec<u64>,
     pub is_in_cents: bool,
+    pub barcode_prefix: Option<String>,
     pub confirmed: Vec<Topic>,
     /// Higher for a less likely one.
     pub(super) cost: usize,

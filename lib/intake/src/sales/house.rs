@@ -1,5 +1,6 @@
 //! Finds the seat or the category of a sold ticket among those of its date.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
 
 use holdfast_ledger::command::ImportStock;
@@ -10,8 +11,8 @@ use super::doubt::{Doubt, Proposal, Topic};
 use super::fields::Field;
 use super::place_cell::{self, PlaceReading};
 use super::sale::{PlaceColumn, Sale};
-use crate::ParseError;
 use crate::file::columns::Column;
+use crate::{ParseError, price};
 
 /// The most categories or sections that a message names.
 const NAMED_MAX: usize = 8;
@@ -51,6 +52,8 @@ fn readings(row: Option<&str>, label: &str) -> Vec<PlaceReading> {
         Some(row) => {
             let rest = label.strip_prefix(row).filter(|_| row.ends_with(char::is_alphabetic));
             all.extend(rest.map(|label| plain(row, label.trim_start_matches([' ', '-']))));
+            // The seat's cell can repeat the row: `stalls-B-7`.
+            all.extend(place_cell::readings(label).into_iter().filter(|it| it.row == normalised(row)));
             // Either cell can have further words: `Stalls, Row B` and `Seat 7`.
             if words(label).iter().filter(|word| !place_cell::is_keyword(word)).count() == 1 {
                 all.extend(place_cell::readings(&format!("{row} {label}")).into_iter().filter(|it| !it.row.is_empty()));
@@ -169,12 +172,18 @@ impl House {
                 };
                 rows.reference != *title && is_most(seats.cells.iter().filter(is_seat).count())
             };
-            let has_labels = seats.cells.iter().all(|(_, text)| text.starts_with(char::is_numeric));
+            let texts = || seats.cells.iter().map(|(_, text)| text);
+            let has_labels =
+                texts().all(|it| it.starts_with(char::is_numeric)) && texts().any(|it| price::mark_of(it).is_none());
             found.extend(columns.iter().filter(|_| has_labels).filter(has_seats).map(|rows| {
                 let text = format!("“{}” is the row, and “{title}” the seat.", rows.reference);
                 (seats, Proposal::reading(text, vec![(row_field, rows.reference.clone()), own.clone()]))
             }));
         }
+        // A whole place is no coincidence, and seats differ more than positions in an order.
+        found.sort_by_cached_key(|(seats, answer)| {
+            (answer.columns.len(), Reverse(seats.cells.iter().map(|(_, text)| text).collect::<BTreeSet<_>>().len()))
+        });
         let (PlaceColumn { reference, cells }, _) = found.first()?;
         let (line, text) = cells.first()?;
         let text = format!(

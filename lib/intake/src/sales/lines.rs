@@ -1,6 +1,6 @@
 //! The lines of a list of sales as tickets, or as their faults.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::doubt::{Doubt, Topic};
 use super::doubts::Listed;
@@ -12,6 +12,19 @@ use super::{amounts, barcodes, dates, doubts, notes, proposals, selection};
 use crate::ParseError;
 use crate::file::columns::Column;
 use crate::file::{Row, Sheet};
+
+/// Returns the lines of further tables, whose headers have some of the names of this one's columns, in other places.
+fn other_tables(header: &Header, below: &[Row], is_header: impl Fn(&Row) -> bool) -> Vec<u64> {
+    let names: HashSet<&str> = header.0.iter().map(|(name, _)| name.as_str()).filter(|name| !name.is_empty()).collect();
+    let mut is_other = false;
+    let others = below.iter().filter(|row| {
+        if row.cells.iter().filter(|cell| names.contains(cell.text().trim())).count() > 1 {
+            is_other = !is_header(row);
+        }
+        is_other
+    });
+    others.map(|row| row.line).collect()
+}
 
 /// Reads the rows of a sheet below its header.
 pub(super) fn read(
@@ -32,13 +45,22 @@ pub(super) fn read(
             && !reader.is_heading(row, &below[at + 1..])
             && !reader.is_decoration(row, &mut list.notes)
     };
-    let rows: Vec<&Row> = below.iter().enumerate().filter(is_line).map(|(_, row)| row).collect();
+    let others = other_tables(header, below, |row| reader.is_header(row));
+    let is_own = |(_, row): &(usize, &Row)| others.binary_search(&row.line).is_err();
+    let rows: Vec<&Row> = below.iter().enumerate().filter(is_own).filter(is_line).map(|(_, row)| row).collect();
     if rows.is_empty() {
         return Err(ParseError {
             code: "empty",
             message: "The file has no lines below the names of its columns".into(),
         });
     }
+    list.doubts.extend(others.first().zip(others.last()).map(|(first, last)| {
+        let text = format!(
+            "Lines {first} to {last} have a table with other columns, which is not read. To import it too, send the file \
+             again with {first} as the line that names the columns"
+        );
+        Doubt::new(Topic::Columns, text, Vec::new())
+    }));
     let mut repeats_quantity = reader.repeats_quantity(&rows);
     if repeats_quantity && rows.iter().all(|row| reader.cell(row, Field::Barcode).is_some()) {
         reader.columns.iter_mut().for_each(|(_, column)| *column = column.filter(|it| *it != Column::Quantity));
@@ -93,6 +115,7 @@ pub(super) fn read(
     list.sample = options.sample_barcode.as_ref().map(|sample| barcodes::check(header, below, &list.sales, sample));
     let missed = options.sample_barcode.as_ref().filter(|_| matches!(list.sample, Some(Err(_))));
     let has_inner_barcodes = missed.is_some_and(|sample| barcodes::inside(header, below, sample).is_some());
+    list.doubts.extend(missed.and_then(|sample| barcodes::prefix_doubt(header, below, sample)));
     let orphan = lines.iter().find(|line| line.is_of_cancelled_order).map(|line| {
         format!(
             "Line {} has no status and counts as valid, although its order is cancelled on another line",

@@ -44,6 +44,7 @@ pub(super) struct Reader<'a> {
     categories: Words<String>,
     dates: Words<usize>,
     add_ons: Words<()>,
+    barcode_prefix: String,
     run: &'a Run,
 }
 
@@ -64,7 +65,19 @@ impl<'a> Reader<'a> {
         let (columns, add_ons) = (header.named(), Words::new(run.add_ons.iter().map(|name| (name, ()))));
         let kept_date = header.at(STARTS_AT).and_then(|at| swapped::kept_text(rows, at));
         let categories = Words::new(options.categories.iter().map(|(word, name)| (word, name.clone())));
-        Ok(Reader { header, columns, priced_by, prices, deductions, kept_date, categories, dates, add_ons, run })
+        Ok(Reader {
+            header,
+            columns,
+            priced_by,
+            prices,
+            deductions,
+            kept_date,
+            categories,
+            dates,
+            add_ons,
+            barcode_prefix: options.barcode_prefix.clone(),
+            run,
+        })
     }
 
     pub fn cell<'r>(&self, row: &'r Row, field: Field) -> Option<&'r Cell> {
@@ -102,7 +115,7 @@ impl<'a> Reader<'a> {
         self.is_header(row)
     }
 
-    fn is_header(&self, row: &Row) -> bool {
+    pub fn is_header(&self, row: &Row) -> bool {
         self.header.0.iter().enumerate().all(|(at, (name, _))| row.cell(at).text().trim() == name)
     }
 
@@ -268,7 +281,9 @@ impl<'a> Reader<'a> {
             line: row.line,
             date,
             order: self.exact(row, Field::Order)?.map(|order| tidy(&order)),
-            barcode: self.exact(row, Field::Barcode)?,
+            barcode: self
+                .exact(row, Field::Barcode)?
+                .map(|code| code.strip_prefix(&self.barcode_prefix).unwrap_or(&code).to_string()),
             name: self.name(row)?,
             category: self.categories.get(category.as_deref().unwrap_or_default()).cloned().or(category),
             section,
@@ -284,9 +299,10 @@ impl<'a> Reader<'a> {
             address = address.or(address_in(first)?);
             sale.name = if sale.name.is_empty() { self.name(first)? } else { sale.name };
         }
-        // Web shops name the buyer only once.
+        // Web shops name the buyer only once, and an add-on belongs to the first ticket of its order.
         if let Some(first) = first.filter(|_| sale.name.is_empty()) {
-            sale.name = self.buyer(first)?;
+            let is_add_on = sale.is_add_on || self.has_add_on_category(row);
+            sale.name = if is_add_on { self.name(first)? } else { self.buyer(first)? };
         }
         let address = address.map(|address| email::read(&address)).transpose();
         if !status.has_ticket() {
@@ -328,10 +344,6 @@ impl<'a> Reader<'a> {
         note("Tickets that are not paid yet are imported like the others", &|line| line.has(Status::Unpaid));
         note("People who wait or were only invited are left out", &|line| line.has(Status::Waiting));
         note("Lines with a quantity of 0 are left out", &|line| self.is_for_nobody(line.row));
-        note("A missing price counts as 0", &|line| {
-            self.priced_by.is_some_and(|field| field != Field::OrderTotal && self.cell(line.row, field).is_none())
-                && (line.has(Status::Valid) || line.has(Status::Unpaid))
-        });
         notes.extend(notes::lost_zeros(sales));
         notes.extend(notes::divided_orders(sales));
         notes

@@ -33,6 +33,8 @@ pub struct Options {
     pub dates: Vec<(String, String)>,
     /// Amounts are in the currency's minor unit.
     pub is_in_cents: bool,
+    /// The beginning of the values that is no part of their barcodes, such as that of a link.
+    pub barcode_prefix: String,
     /// The doubts that the user has checked.
     pub confirmed: Vec<Topic>,
     /// Columns, each with the words whose lines give no ticket and end none.
@@ -58,6 +60,8 @@ pub struct Run {
     pub own: usize,
     /// The price of that date's dearest category, in minor units.
     pub dearest_minor: u64,
+    /// The names of that date's categories.
+    pub categories: Vec<String>,
     /// The names of that date's add-ons, which do not count as tickets.
     pub add_ons: Vec<String>,
 }

@@ -124,6 +124,7 @@ fn an_answer_leads_to_the_holders() {
         ("order,First name,Last name,Etu,Suku\n1,Ada,King,Ada,King\n1,Ada,King,Bo,Lee\n2,Cy,Poe,,\n", "“Ada King”"),
         ("order,First name,Last name,Attendee\n1,Ada,King,Ada King\n1,Ada,King,Bo Lee\n2,Cy,Poe,\n", "“Attendee”"),
         ("order,First name,Suku\n1,Ada,King\n1,Bo,Lee\n2,Cy,Poe\n", "“Suku”"),
+        ("order,Nome,Sobrenome\n1,Ada,King\n1,Bo,Lee\n2,Cy,Poe\n", "“Ada King”"),
         ("order,Nimi\n1,Ada King\n1,Bo Lee\n2,Cy Poe\n", "“Nimi”"),
     ] {
         let expected = ["0|1||Ada King||0", "0|1||Bo Lee||0", "0|2||Cy Poe||0"];
@@ -145,4 +146,30 @@ fn a_cancellation_on_the_first_line_of_an_order_is_questioned() {
 
     let single = read("order,name,cancelled\n2,Bo Lee,yes\n2,Bo Lee,\n");
     assert_eq!((topics(&single), single.sales[1].is_valid()), (vec![], true));
+}
+
+#[test]
+fn a_named_surname_does_not_hide_the_first_name() {
+    let options = Options { columns: vec![(Field::LastName, "Sobrenome".into())], ..Options::default() };
+    assert_eq!(topics(&read_with("Nome,Sobrenome\nJoão,Figueiró\nIara,Simões\n".as_bytes(), &options)), [Topic::Name]);
+}
+
+#[test]
+fn a_missing_price_among_others_is_questioned() {
+    for missing in ["", "n/a", "NaN"] {
+        assert_eq!(topics(&read(&format!("name,price\nAda,10\nBo,{missing}\n"))), [Topic::Free]);
+    }
+}
+
+#[test]
+fn a_second_table_is_named_and_not_read() {
+    let list = read("order,name,status\n1,Ada King,paid\n\nProduct,order,name\nShirt,1,Ada King\n");
+    assert_eq!(tickets(&list), ["0|1||Ada King||0"]);
+    assert!(list.doubts[0].text.starts_with("Lines 4 to 5 have a table"), "{:?}", list.doubts);
+}
+
+#[test]
+fn the_column_of_categories_is_offered_and_an_add_on_has_its_orders_holder() {
+    let list = answered("order,name,Tuote\n1,Ada King,Lawn\n1,,Locker\n", Topic::Category, "“Tuote”");
+    assert_eq!(tickets(&list), ["0|1||Ada King||0"; 2]);
 }

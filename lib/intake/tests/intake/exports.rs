@@ -119,14 +119,9 @@ fn a_quantity_that_each_line_of_an_order_repeats_is_not_multiplied() {
 }
 
 #[test]
-fn missing_columns_and_prices_get_a_note() {
+fn missing_columns_get_a_note() {
     let notes = read("name,price\nAda,10\nBo,n/a\n").notes;
-    for words in [
-        "read as the quantity",
-        "read as the status",
-        "read as the barcode",
-        "A missing price counts as 0, as on line 3",
-    ] {
+    for words in ["read as the quantity", "read as the status", "read as the barcode"] {
         assert!(has(&notes, words), "{words}: {notes:?}");
     }
     assert_eq!(read("barcode,quantity,status,price,date\n1234,1,paid,10,2035-02-03\n").notes, [""; 0]);

@@ -121,7 +121,10 @@ fn a_barcode_inside_a_link_is_pointed_out() {
     let (list, mistyped) = (scanned("K1002"), scanned("K100"));
     let error = list.sample.clone().expect("a result").expect_err("no ticket");
     assert!(error.contains("“Linkki” has this barcode only as a part of a longer text, on line 3"), "{error}");
-    assert_eq!(warnings(&list), [""; 0]);
+    let answer = list.doubts[0].answers[0].clone();
+    let barcode_prefix = answer.barcode_prefix.expect("a prefix");
+    let cut = read_with(file, &Options { columns: answer.columns, barcode_prefix, ..Options::default() });
+    assert_eq!(tickets(&cut), ["0||K1001|Ada||0", "0||K1002|Bo||0"]);
     assert!(mistyped.sample.clone().expect("a result").expect_err("no ticket").starts_with("No column"));
     assert!(warnings(&mistyped)[0].contains("another code under “Linkki”"));
 }

@@ -16,7 +16,8 @@ fn run() -> Run {
     };
     let dates = ["2035-02-03 19:30", "2035-02-04 15:00", "2035-02-04 19:30", "2035-03-02 19:30"].map(date).to_vec();
     let currency = "EUR".parse().expect("a currency");
-    Run { name: "Hamlet".into(), currency, dates, own: 0, dearest_minor: 4000, add_ons: Vec::new() }
+    let (categories, add_ons) = (vec!["Lawn".into(), "Locker".into()], vec!["Locker".into()]);
+    Run { name: "Hamlet".into(), currency, dates, own: 0, dearest_minor: 4000, categories, add_ons }
 }
 
 pub fn read_with(file: &[u8], options: &Options) -> SalesList {
@@ -29,7 +30,7 @@ pub fn read(file: &str) -> SalesList {
 
 /// Returns the warnings, and the doubts other than those about a few texts that may be dates.
 pub fn warnings(list: &SalesList) -> Vec<String> {
-    let doubts = list.doubts.iter().map(|doubt| &doubt.text).filter(|text| !text.ends_with("name other dates?"));
+    let doubts = list.doubts.iter().map(|doubt| &doubt.text).filter(|text| !text.ends_with("name other dates"));
     doubts.chain(&list.warnings).cloned().collect()
 }
 
@@ -173,6 +174,7 @@ fn a_place_is_found_or_its_choices_are_named() {
     let (seat, standing) =
         (|number| Ok(ImportStock::Seat(TicketId(id(number)))), ImportStock::Category(CategoryId(id(1))));
     assert_eq!([place(",circle,a,01"), place("Circle,,A,1"), place(",,,B1")], [seat(3), seat(3), seat(4)]);
+    assert_eq!(place(",,A,circle-A-1"), seat(3));
     assert_eq!([place(",,Circle Row A,1"), place(",,B,Seat 1"), place(",,B,B1")], [seat(3), seat(4), seat(4)]);
     assert_eq!([place("floor,,,GA"), place("Early bird,,,"), place("Floor,,,0")], [Ok(standing); 3]);
     let faults = [",,A,1", ",Circle,B,1", ",,C,1", "VIP,,,"].map(|cells| place(cells).expect_err("no place"));

@@ -28,15 +28,22 @@ async fn a_list_of_sales_is_corrected_previewed_and_imported() {
     wrong.has("Nothing was imported").has("line 2").has_not("import-confirm");
 
     let file = b"Zutritt;Name;Reihe;Platz\n0012345;<b>M\xfcller;A;1\n";
-    let unnamed =
-        browser.upload(&page, file).await.is(200).has("1 new").has("Müller").has_not("<b>M").has_not("<td>0012345");
+    let unnamed = browser
+        .upload(&page, file)
+        .await
+        .is(200)
+        .has("1 new")
+        .has("Müller")
+        .has_not("<b>M")
+        .has_not("Barcode\">0012345");
     let unnamed = unnamed.has("aria-label=\"Column Zutritt\"");
     let mut fields = vec![("column1", "name"), ("column2", "row"), ("column3", "seat"), ("sampleBarcode", "0012345")];
     fields.push(("expectedTickets", "2"));
     let preview = browser.answer(unnamed.has_not("import-confirm"), &page, &fields).await.is(200);
-    let preview = preview.has("<td>0012345</td>").has("The numbers differ").has("Import anyway");
+    let preview = preview.has("Barcode\">0012345</td>").has("The numbers differ").has("Import anyway");
     // A form whose columns were changed confirms nothing, and the barcode does not overrule it.
     let changed = browser.answer(preview, &page, &fields).await.is(200).has("is not read as barcodes");
+    let changed = changed.has("Nothing is imported yet");
     fields.push(("column0", "barcode"));
     let preview = browser.answer(changed, &page, &fields).await.is(200).has("1 new");
     browser.answer(preview, &page, &fields).await.is(200).has("The import is complete");

@@ -52,6 +52,8 @@ request! {
         dates: Option<BTreeMap<String, String>>,
         /// `true`: the amounts are in cents, or another minor unit of the currency.
         cents: Option<bool>,
+        /// The beginning of the values that is no part of their barcodes, such as that of a link.
+        barcode_prefix: Option<String>,
         /// The topics of the doubts that a person has checked.
         confirm: Option<Vec<choices::DoubtTopic>>,
         /// Headers, each with the words whose lines give no ticket, such as `{"Product": ["Parking"]}`. `*` is any value.
@@ -140,7 +142,8 @@ impl ImportBody<'_> {
         let of_states = "Must map words to paid, unpaid, waiting, cancelled or order, in at most 64 KiB";
         let of_categories = "Must map words to the names of categories, in at most 64 KiB";
         let of_dates = "Must map words to the ids or starts of dates, in at most 64 KiB";
-        let of_topics = "Must list barcode, name, date, seat, price, unit, columns or new, in at most 100 items";
+        let of_topics =
+            "Must list barcode, name, date, seat, category, price, free, unit, columns or new, in at most 100 items";
         let of_filters = "Must map headers to lists of words, in at most 64 KiB";
         let of_lines = "Must list at most 100 numbers of lines";
         Options {
@@ -154,6 +157,10 @@ impl ImportBody<'_> {
             states: errors.optional(self.states, states, "states", of_states).unwrap_or_default(),
             categories: errors.optional(self.categories, meanings, "categories", of_categories).unwrap_or_default(),
             dates: errors.optional(self.dates, meanings, "dates", of_dates).unwrap_or_default(),
+            barcode_prefix: errors
+                .optional(self.barcode_prefix, fields::text, "barcodePrefix", "Must be a string")
+                .map(String::from)
+                .unwrap_or_default(),
             is_in_cents: errors.flag(self.cents, "cents"),
             confirmed: errors.optional(self.confirm, topics, "confirm", of_topics).unwrap_or_default(),
             leave_out: errors.optional(self.leave_out, filters, "leaveOut", of_filters).unwrap_or_default(),

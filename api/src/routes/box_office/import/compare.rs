@@ -8,6 +8,7 @@ use holdfast_intake::sales::{DateSales, Doubt, House, Known, Matched, Matching, 
 use holdfast_ledger::command::{ImportStock, LateBarcode, LatePrice};
 use holdfast_ledger::entities::{Holding, ImportKey, Show, TicketDetails};
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
+use holdfast_ledger::identity::normalised;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::is_raised;
@@ -99,6 +100,13 @@ struct NamedSeat {
     name: String,
 }
 
+/// Returns a seat in English: `Stalls, row A, seat 1`. Empty for a ticket without one.
+pub fn seat_name(TicketDetails { section, row, seat, .. }: TicketDetails) -> String {
+    let Some(seat) = seat else { return String::new() };
+    let parts = [section, row.map(|it| format!("row {it}")), Some(format!("seat {seat}"))];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
 fn stored(state: &Ledger, show: ShowId, key: ImportKey) -> Result<Option<(ImportKey, Stored)>, StoreError> {
     let Some(ticket) = query::imported_ticket(state, show, key)? else { return Ok(None) };
     Ok(Some((key, doubles::stored(state, ticket)?)))
@@ -116,10 +124,7 @@ impl Compared {
             && let Some(ticket) = query::ticket(state, id)?
         {
             let category = ticket.allocation.filter(|_| !ticket.withdrawn).map(|it| it.category);
-            let TicketDetails { section, row, seat, .. } = ticket.details;
-            let parts = [section, row.map(|it| format!("row {it}")), seat.map(|it| format!("seat {it}"))];
-            let name = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
-            return Ok(Some(NamedSeat { holding: ticket.holding, category, name }));
+            return Ok(Some(NamedSeat { holding: ticket.holding, category, name: seat_name(ticket.details) }));
         }
         Ok(None)
     }
@@ -279,6 +284,7 @@ fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known) {
 fn give_places(changes: &mut Changes, mut new: Vec<Compared>, mut stock: Stock, assigns_seats: bool) {
     new.sort_by_key(|ticket| ticket.seat.is_none());
     let (mut seats, mut reported) = (HashMap::new(), HashSet::new());
+    remark_on_types(&mut changes.remarks, &new, &stock.house);
     for ticket in new {
         let placed = match &ticket.place {
             Err(error) => Err(ticket.wrong(error.code, error.message.clone())),
@@ -295,6 +301,26 @@ fn give_places(changes: &mut Changes, mut new: Vec<Compared>, mut stock: Stock, 
         }
     }
     changes.free_after = stock.free.free();
+}
+
+/// Notes what the new tickets lose of the types that their lines name.
+fn remark_on_types(remarks: &mut Remarks, new: &[Compared], house: &House) {
+    let mut known = HashMap::new();
+    for ticket in new {
+        let Some(word) = ticket.sale.category.as_deref() else { continue };
+        let (category, is_price) = *known.entry(word).or_insert_with(|| {
+            let word = normalised(word);
+            let category = house.categories.iter().find(|it| normalised(&it.name) == word).map(|it| it.id);
+            (category, house.categories.iter().flat_map(|it| &it.prices).any(|name| normalised(name) == word))
+        });
+        let of_seat = ticket.seat.as_ref().and_then(|seat| seat.category);
+        remarks.add_if(is_price && category.is_none(), Remark::PriceName, ticket.sale.line);
+        remarks.add_if(
+            category.zip(of_seat).is_some_and(|(named, own)| named != own),
+            Remark::OtherCategory,
+            ticket.sale.line,
+        );
+    }
 }
 
 fn take_seat(

@@ -49,6 +49,7 @@ pub async fn read_run(app: &App, id: ShowId, show: Show) -> Result<(Vec<(ShowId,
     };
     let run = Run {
         dearest_minor: categories.iter().map(|(_, category)| category.price_minor).max().unwrap_or_default(),
+        categories: categories.iter().map(|(_, category)| category.name.clone()).collect(),
         add_ons: add_ons.map(|(_, category)| category.name.clone()).collect(),
         name: show.details.name,
         currency: show.currency,

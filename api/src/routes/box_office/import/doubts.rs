@@ -20,7 +20,7 @@ fn field_error(Doubt { topic, text, .. }: &Doubt) -> FieldError {
     let confirm = format!("If the list is read correctly, send \"confirm\": [\"{}\"]", topic.name());
     let advice = match topic {
         Topic::Count => "Send expectedTickets, the number of valid tickets that your former system shows".into(),
-        Topic::Columns | Topic::New => confirm,
+        Topic::Columns | Topic::Free | Topic::New => confirm,
         topic => format!("Send {}, or one of the answers in doubts. {confirm}", topic.field()),
     };
     let code = if *topic == Topic::New { "imported_differently" } else { "unanswered_doubt" };

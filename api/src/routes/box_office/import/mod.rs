@@ -54,6 +54,8 @@ const COMPARED_PER_ROW: usize = 100;
 const SAMPLE_TICKETS: usize = 10;
 /// The most doubts in a response.
 const DOUBTS_MAX: usize = 50;
+/// The faults of lines that were read correctly.
+const CONFLICTS: [&str; 3] = ["seat_taken", "category_full", "moved"];
 const KEEPS_BARCODE: &str = "This ticket was imported before without this barcode, so printed tickets will not admit until \
     you undo that import";
 
@@ -184,7 +186,9 @@ async fn plan(
         let error = if doubts.is_empty() { error } else { error.member("doubts", &doubts) };
         proof.iter().fold(error, |error, proof| error.member("proof", proof))
     };
-    faults::check(&list.faults, list.unread.as_deref()).map_err(explained)?;
+    // The unread columns help only if one of them may mend the fault, and no doubt names it.
+    let is_misread = doubts.is_empty() && list.faults.first().is_some_and(|it| !CONFLICTS.contains(&it.code.as_str()));
+    faults::check(&list.faults, list.unread.as_deref().filter(|_| is_misread)).map_err(explained)?;
     if !is_check {
         proof.as_ref().map_or(Ok(()), proof::check).and_then(|()| doubts::check(&open)).map_err(explained)?;
     }

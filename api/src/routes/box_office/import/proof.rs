@@ -10,7 +10,7 @@ use crate::wire::error::{ApiError, FieldError};
 const NAMED_MAX: usize = 12;
 
 pub fn proposal(
-    Proposal { text, columns, states, leave_out, left_out_lines, is_in_cents, confirmed, .. }: Proposal,
+    Proposal { text, columns, states, leave_out, left_out_lines, is_in_cents, barcode_prefix, confirmed, .. }: Proposal,
 ) -> ImportProposal {
     ImportProposal {
         text,
@@ -18,6 +18,7 @@ pub fn proposal(
         states: states.into_iter().map(|(word, status)| (word, status.name().to_string())).collect(),
         leave_out: leave_out.into_iter().collect(),
         leave_out_lines: left_out_lines,
+        barcode_prefix,
         cents: is_in_cents.then_some(true),
         confirm: confirmed.into_iter().map(|topic| topic.name().to_string()).collect(),
     }

@@ -13,6 +13,8 @@ pub enum Remark {
     OtherEmail,
     OtherPrice,
     BarcodeNotAdded,
+    PriceName,
+    OtherCategory,
 }
 
 impl Remark {
@@ -31,6 +33,13 @@ impl Remark {
                 "The ticket of line {line} was imported with another price, and keeps that. It admits all the same, and the \
                  price only limits what you can refund"
             ),
+            Remark::PriceName => format!(
+                "The names of prices are not imported, as on line {line}. Such a ticket keeps what was paid, but shows only its \
+                 category, and counts against no limit of that price"
+            ),
+            Remark::OtherCategory => {
+                format!("A seat keeps the category that it has in the plan, although line {line} names another")
+            }
             Remark::BarcodeNotAdded => {
                 format!(
                     "The ticket of line {line} was imported without this barcode, which does not admit. The door finds it by name. \

@@ -66,8 +66,20 @@ fn read(state: &Ledger, show: ShowId, found: FileTicket) -> Result<Option<Found>
         }
     };
     let buyer = query::imported_buyer(state, code.order)?;
+    let is_valid = query::imported_ticket(state, show, key)?.is_some_and(|known| known.held.is_some());
+    let is_partly_refunded = is_valid && used == Some(TicketUse::Refunded);
     let (order, name, title) = (buyer.order, buyer.name, ticket.title);
-    Ok(Some(Found::Kept(KeptTicket { show_id: show, order_id: code.order, order, name, title, reason })))
+    let seat = super::compare::seat_name(ticket.details);
+    Ok(Some(Found::Kept(KeptTicket {
+        show_id: show,
+        order_id: code.order,
+        order,
+        name,
+        title,
+        seat,
+        reason,
+        is_partly_refunded,
+    })))
 }
 
 async fn tickets(app: &App, show: ShowId, file: ImportFile) -> Result<Vec<Found>, ApiError> {

@@ -52,7 +52,7 @@ pub(super) fn doubt(listed: &Listed, sales: &[Sale], has_faults: bool) -> Option
             let titles = titles(few.iter().copied());
             (
                 format!(
-                    "No column is read as the date, so all tickets are for this one. Do {titles} name other dates?"
+                    "No column is read as the date, so all tickets are for this one. The texts under {titles} may name other dates"
                 ),
                 few,
             )

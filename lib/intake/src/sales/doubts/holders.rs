@@ -39,7 +39,7 @@ fn has_names(column: &Values) -> bool {
 
 fn has_full_names(column: &Values) -> bool {
     let tried = column.tried();
-    2 * tried.iter().filter(|text| text.contains(' ') || !text.is_ascii()).count() > tried.len()
+    2 * tried.iter().filter(|text| text.contains(' ') || !text.contains(char::is_uppercase)).count() > tried.len()
 }
 
 /// Returns whether one first value goes with two second ones.
@@ -67,7 +67,7 @@ fn is_rival(column: &Values, names: &HashMap<u64, &str>) -> bool {
 pub(super) fn doubt(listed: &Listed, sales: &[Sale]) -> Option<Doubt> {
     let header = listed.header;
     if listed.options.columns.iter().any(|(field, name)| PARTS.iter().any(|it| it.0 == *field) && !name.is_empty()) {
-        return None;
+        return half_names(listed);
     }
     if let Some(doubt) = numbers_as_names(listed).or_else(|| half_names(listed)) {
         return Some(doubt);
@@ -120,18 +120,25 @@ fn answer(listed: &Listed, chosen: &[(Field, &Values)]) -> Proposal {
     Proposal::reading(format!("The holder is under {titles}, as in {}.", quoted(&example)), columns)
 }
 
-/// Returns a doubt if only a first or a last name is read, and a column beside it may have the other.
+/// Returns a doubt if only a part of a name may be read, and a column beside it may have the other.
 fn half_names(listed: &Listed) -> Option<Doubt> {
     let read: Vec<Values> = listed.columns().filter(|it| PARTS.iter().any(|(own, _)| it.field == Some(*own))).collect();
     let [half] = &read[..] else { return None };
-    let other = listed.unread().filter(|it| it.at.abs_diff(half.at) == 1).filter(has_names).last()?;
-    let chosen = match half.field? {
-        Field::FirstName => [(Field::FirstName, half), (Field::LastName, &other)],
-        Field::LastName => [(Field::FirstName, &other), (Field::LastName, half)],
+    let is_part = |it: &Values| has_names(it) && 4 * it.filled().count() >= 3 * half.filled().count();
+    let other = listed.unread().filter(|it| it.at.abs_diff(half.at) == 1).filter(is_part).last()?;
+    let orders = match half.field? {
+        Field::FirstName => vec![[half, &other]],
+        Field::LastName => vec![[&other, half]],
+        // “Nome” is a first name beside “Sobrenome”.
+        _ if has_names(half) && !has_full_names(half) && distinct(other.tried()) > 1 => {
+            vec![[half, &other], [&other, half]]
+        }
         _ => return None,
     };
+    let answers =
+        orders.into_iter().map(|[first, last]| answer(listed, &[(Field::FirstName, first), (Field::LastName, last)]));
     let text = format!("Only {} is read as the name, and {} may have its other part", half.title(), other.title());
-    Some(Doubt::new(Topic::Name, text, vec![answer(listed, &chosen)]))
+    Some(Doubt::new(Topic::Name, text, answers.collect()))
 }
 
 /// Returns a doubt if the names have no letters. Some shops call an order's number its name.

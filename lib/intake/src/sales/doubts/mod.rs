@@ -12,9 +12,12 @@ mod values;
 
 use std::collections::HashSet;
 
+use holdfast_ledger::identity::normalised;
+
 pub(super) use self::count::quantity;
 use self::values::{COLUMNS_MAX, TRIED_LINES, VALUE_CHARS_MAX, Values, titles};
 pub(super) use self::values::{Listed, quoted};
+use super::amounts::priced_by;
 use super::doubt::{Doubt, Proposal, Topic};
 use super::fields::Field;
 use super::header::{BARCODE_CHARS, is_date};
@@ -42,7 +45,13 @@ pub(super) fn add(listed: &Listed, list: &mut SalesList, is_proven: bool, has_in
     }
     list.doubts.extend(holders::doubt(listed, &list.sales));
     list.doubts.extend(dates::doubt(listed, &list.sales, !list.faults.is_empty()));
+    if let Some(doubt) = categories(listed, &list.sales) {
+        // Add-ons count as tickets until the categories are known.
+        list.explanations.proposals.retain(|it| listed.run.add_ons.is_empty() || it.leave_out.is_empty());
+        list.doubts.push(doubt);
+    }
     prices::add(listed, list);
+    list.doubts.extend(missing_prices(listed));
     list.place_columns = place_columns(listed, &list.sales);
     let addresses = titles(listed.unread().filter(has_addresses).take(COLUMNS_MAX));
     if listed.lacks(Field::Email) && !addresses.is_empty() {
@@ -62,6 +71,43 @@ fn barcodes(listed: &Listed) -> Option<Doubt> {
         titles(columns.iter().copied())
     );
     (!columns.is_empty()).then(|| Doubt::new(Topic::Barcode, text, columns.iter().map(answer).collect()))
+}
+
+/// Returns a doubt if no ticket without a seat names a category, and an unread column has the names of categories.
+fn categories(listed: &Listed, sales: &[Sale]) -> Option<Doubt> {
+    let names: HashSet<String> = listed.run.categories.iter().map(|name| normalised(name)).collect();
+    let is_name = |text: &str| names.contains(&normalised(text));
+    let seatless: Vec<&Sale> =
+        sales.iter().filter(|sale| sale.is_valid() && sale.seat.is_none()).take(TRIED_LINES).collect();
+    let is_placed = |sale: &Sale| [&sale.category, &sale.section].into_iter().flatten().any(|text| is_name(text));
+    if names.len() < 2
+        || listed.is_named(Field::Shared(Column::Category))
+        || seatless.is_empty()
+        || seatless.into_iter().any(is_placed)
+    {
+        return None;
+    }
+    let has_names = |column: &Values| {
+        let tried = column.tried();
+        2 * tried.iter().filter(|text| is_name(text)).count() > tried.len()
+    };
+    let columns: Vec<Values> = listed.unread().filter(has_names).take(COLUMNS_MAX).collect();
+    let answer = |column: &Values| {
+        let choice = listed.choice(Field::Shared(Column::Category), column);
+        Proposal::reading(format!("{} names the categories.", column.title()), vec![choice])
+    };
+    let text = format!("The names of your categories are under {}, which is not read", titles(columns.iter().copied()));
+    (!columns.is_empty()).then(|| Doubt::new(Topic::Category, text, columns.iter().map(answer).collect()))
+}
+
+/// Returns a doubt if a line has no price, although others have one.
+fn missing_prices(listed: &Listed) -> Option<Doubt> {
+    let field = priced_by(listed.header, listed.options).filter(|field| *field != Field::OrderTotal)?;
+    let column = listed.columns().find(|it| it.field == Some(field))?;
+    column.filled().next()?;
+    let ((row, _), _) = column.all().find(|(_, text)| text.is_empty())?;
+    let text = format!("Line {} has no price under {}, so it counts as free", row.line, column.title());
+    Some(Doubt::new(Topic::Free, text, Vec::new()))
 }
 
 /// Returns whether each line has another value that can be a barcode.

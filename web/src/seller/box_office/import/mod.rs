@@ -104,8 +104,17 @@ impl ImportPage {
     /// Returns whether the form confirms a preview, and has changed nothing on which that depends.
     fn is_confirmed(&self) -> bool {
         let posted = self.form.fields().iter().map(|(name, value)| (name.as_str(), value.as_str()));
-        let is_change = ["again", "proposal"].iter().any(|button| !self.form.get(button).is_empty());
-        !is_change && self.form.get("confirmed") == self.digest(posted.filter(|(name, _)| is_of_reading(name)))
+        self.asks_to_import()
+            && self.form.get("confirmed") == self.digest(posted.filter(|(name, _)| is_of_reading(name)))
+    }
+
+    fn asks_to_import(&self) -> bool {
+        !self.form.get("confirmed").is_empty() && ["again", "proposal"].iter().all(|it| self.form.get(it).is_empty())
+    }
+
+    /// Returns whether the user has pressed the button that imports, but has changed a choice since the preview.
+    fn has_new_preview(&self) -> bool {
+        self.preview.is_some() && self.asks_to_import() && !self.is_undo()
     }
 
     /// Returns the number of tickets that the user expects, which they may have typed with separators.
@@ -147,7 +156,8 @@ impl ImportPage {
     }
 
     fn with_doubts(self, mut doubts: Vec<ImportDoubt>) -> ImportPage {
-        doubts.retain(|doubt| ![Topic::Count.name(), Topic::Barcode.name()].contains(&doubt.topic.as_str()));
+        let is_scanned = !self.form.get("sampleBarcode").is_empty();
+        doubts.retain(|it| it.topic != Topic::Count.name() && (is_scanned || it.topic != Topic::Barcode.name()));
         ImportPage { doubts, ..self }
     }
 
@@ -209,7 +219,7 @@ impl ImportPage {
 
 fn is_of_reading(field: &str) -> bool {
     let is_choice = ["column", "word", "sure-"].iter().any(|kind| field.starts_with(kind));
-    (is_choice && field != "columns") || ["lines", "cents"].contains(&field)
+    (is_choice && field != "columns") || ["lines", "cents", "barcodePrefix"].contains(&field)
 }
 
 /// Returns the imports that a show has tickets of. None for staff who may not import.

@@ -41,7 +41,7 @@ pub struct Names {
 /// Something that the user has said about the whole list, and can take back.
 pub struct Statement {
     pub field: String,
-    pub label: &'static str,
+    pub label: String,
 }
 
 /// Returns the form's field for a topic that the user has confirmed.
@@ -89,6 +89,7 @@ pub struct Reading {
     /// The column that is read as barcodes.
     pub barcode_column: Option<String>,
     pub has_names: bool,
+    pub barcode_prefix: String,
     pub statements: Vec<Statement>,
     /// The members of the API's request that say all this.
     pub members: Value,
@@ -104,6 +105,7 @@ struct Choices {
     meanings: BTreeMap<(usize, String), String>,
     lines: String,
     is_in_cents: bool,
+    barcode_prefix: String,
     confirmed: Vec<Topic>,
 }
 
@@ -122,6 +124,7 @@ impl Choices {
             filters: (0..usual.len()).filter(|at| form.get(&field_of(*at)) == FILTER).collect(),
             meanings: form.fields().iter().filter_map(meaning).collect(),
             lines,
+            barcode_prefix: form.get("barcodePrefix").to_string(),
             is_in_cents: !form.get("cents").is_empty(),
             confirmed: Topic::all().filter(|topic| !form.get(&sure_field(*topic)).is_empty()).collect(),
         }
@@ -147,6 +150,9 @@ impl Choices {
         for at in [self.at(Field::Status), self.at(Field::Cancelled)].into_iter().flatten() {
             self.meanings.extend(proposal.states.iter().map(|(word, state)| ((at, word.clone()), state.clone())));
         }
+        if let Some(prefix) = &proposal.barcode_prefix {
+            self.barcode_prefix.clone_from(prefix);
+        }
         self.is_in_cents |= proposal.cents == Some(true);
         self.confirmed.extend(proposal.confirm.iter().filter_map(|name| Topic::of_name(name)));
         for (at, words) in
@@ -158,6 +164,25 @@ impl Choices {
         let lines = proposal.leave_out_lines.iter().map(u64::to_string);
         self.lines =
             Vec::from_iter(Some(self.lines.clone()).filter(|it| !it.is_empty()).into_iter().chain(lines)).join(", ");
+    }
+
+    /// Returns what the user has confirmed: the columns from which a topic is read, or that it has none.
+    fn statement(&self, table: &Table, topic: Topic) -> String {
+        let family = match topic {
+            Topic::Barcode => Field::Barcode,
+            Topic::Name => Field::Name,
+            Topic::Date => DATE,
+            Topic::Seat => Field::Shared(Column::Seat),
+            Topic::Category => CATEGORY,
+            Topic::Price => Field::Shared(Column::Price),
+            _ => return topic.statement().into(),
+        };
+        let is_of = |field: &Field| field.family().is(family) || (topic == Topic::Price && *field == Field::Deduction);
+        let column = |(at, field): (usize, &Option<Field>)| {
+            field.filter(is_of).map(|field| format!("{}: “{}”.", field.label(), table.reference(at)))
+        };
+        let columns: Vec<String> = self.fields.iter().enumerate().filter_map(column).collect();
+        if columns.is_empty() { topic.statement().into() } else { columns.join(" ") }
     }
 
     fn meaning(&self, at: usize, word: &str) -> &str {
@@ -226,7 +251,8 @@ impl Reading {
             choices.accept(table, proposal);
         }
         let sample = Some(form.get("sampleBarcode")).filter(|sample| !sample.is_empty());
-        let found = sample.and_then(|sample| table.barcode_column(&choices.fields, sample));
+        let found = sample
+            .and_then(|sample| table.barcode_column(&choices.fields, &format!("{}{sample}", choices.barcode_prefix)));
         // An answer changes the columns once, so that the user can overrule it.
         let is_new = !is_posted || form.get("answered") != barcode_answer(form);
         if is_new && (found.is_some() || (sample.is_none() && !barcode_answer(form).is_empty())) {
@@ -257,6 +283,7 @@ impl Reading {
             sheets: sheets.to_vec(),
             header_line: table.header_line(),
             lines: choices.lines.clone(),
+            barcode_prefix: choices.barcode_prefix.clone(),
             sample_column: found.map(|(at, _)| table.reference(at)),
             barcode_column: choices.at(Field::Barcodes).or(choices.at(Field::Barcode)).map(|at| table.reference(at)),
             has_names: choices.fields.iter().flatten().any(|field| field.family() == Field::Name),
@@ -268,19 +295,20 @@ impl Reading {
             "columns": columns, "sheet": options.sheet, "headerLine": options.header_line, "leaveOutLines": Vec::from_iter(lines),
         });
         reading.add_words(table, &choices, names);
-        reading.add_statements(&choices);
+        reading.add_statements(table, &choices);
         Ok(reading)
     }
 
-    fn add_statements(&mut self, choices: &Choices) {
+    fn add_statements(&mut self, table: &Table, choices: &Choices) {
         let confirmed: Vec<Topic> = Topic::all().filter(|topic| choices.confirmed.contains(topic)).collect();
         self.members["confirm"] = confirmed.iter().map(|topic| topic.name()).collect();
         self.members["cents"] = choices.is_in_cents.into();
+        self.members["barcodePrefix"] = json!(Some(&choices.barcode_prefix).filter(|it| !it.is_empty()));
         let statement = |topic: Topic| match topic {
             Topic::Unit if choices.is_in_cents => {
-                Statement { field: "cents".into(), label: "The amounts are in cents." }
+                Statement { field: "cents".into(), label: "The amounts are in cents.".into() }
             }
-            topic => Statement { field: sure_field(topic), label: topic.statement() },
+            topic => Statement { field: sure_field(topic), label: choices.statement(table, topic) },
         };
         let has_unit = confirmed.contains(&Topic::Unit);
         let topics = confirmed.into_iter().chain((choices.is_in_cents && !has_unit).then_some(Topic::Unit));
@@ -378,6 +406,6 @@ impl Reading {
         columns
             .chain(words.map(|word| (word.field.as_str(), word.chosen.as_str())))
             .chain(self.statements.iter().map(|it| (it.field.as_str(), "yes")))
-            .chain([("lines", self.lines.as_str())])
+            .chain([("lines", self.lines.as_str()), ("barcodePrefix", self.barcode_prefix.as_str())])
     }
 }
