@@ -68,6 +68,15 @@ async fn a_later_list_without_barcodes_that_is_read_by_other_columns_is_question
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_later_list_that_keeps_the_links_around_its_barcodes_doubles_nothing() {
+    let mut show = room(9).await;
+    let text = "name,barcode\nAda King,https://example.org/t/AB12\nBo Lee,https://example.org/t/CD34\n";
+    let first = json!({"text": text, "barcodePrefix": "https://example.org/t/"});
+    assert_eq!(counts(send(&mut show, first).await), [0, 2, 0, 0]);
+    assert_eq!(counts(import(&mut show, text).await), [2, 0, 0, 0]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_buyers_further_order_is_no_doubt() {
     let mut show = room(9).await;
     for text in ["order,name\n7,Ada King\n", "order,name\n8,Ada King\n"] {

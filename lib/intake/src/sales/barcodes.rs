@@ -69,7 +69,8 @@ pub(super) fn column_of(header: &Header, rows: &[Row], sample: &str) -> Option<(
     Some((at, if has_lists { Field::Barcodes } else { Field::Barcode }))
 }
 
-/// Gives each ticket the values of its line's unread columns that could be barcodes, and all its cells. A column must have no value twice.
+/// Gives each ticket all cells of its line, and the values that could be its barcode: those of unread columns that have
+/// no value twice, and the ends of links.
 pub(super) fn add_other_codes(header: &Header, rows: &[Row], sales: &mut [Sale]) {
     let cell =
         |sale: &Sale, at: usize| Some(code(rows[rows.binary_search_by_key(&sale.line, |row| row.line).ok()?].cell(at)));
@@ -92,8 +93,15 @@ pub(super) fn add_other_codes(header: &Header, rows: &[Row], sales: &mut [Sale])
         sale.cells = last.1.clone();
         let cells = columns.iter().filter_map(|at| cell(sale, *at)).filter(is_code);
         let codes = cells.flat_map(|text| if is_list(text) { listed(text).collect() } else { vec![text] });
-        sale.other_codes = codes.map(String::from).collect();
+        let codes: Vec<&str> = codes.collect();
+        let ends = codes.iter().copied().chain(sale.barcode.as_deref()).filter_map(end_of_link).filter(is_code);
+        sale.other_codes = codes.iter().copied().chain(ends).map(String::from).collect();
     }
+}
+
+/// Returns the last part of a link, which an earlier import may have read as the barcode.
+fn end_of_link(text: &str) -> Option<&str> {
+    text.rsplit(['/', '=', '#']).next().filter(|_| text.contains("://"))
 }
 
 /// Returns the first line and the column that have a barcode as a part of a longer text, such as the end of a link.
