@@ -22,6 +22,7 @@ use crate::wire::error::ApiError;
 
 /// The tickets that one read compares. Entries are applied between two reads.
 const READ_TICKETS: usize = 250;
+const SEAT_REMEDY: &str = "Search the orders for this seat and give its buyer another, or leave this line out";
 
 /// A ticket that the date does not have yet.
 pub struct NewTicket {
@@ -336,7 +337,7 @@ fn take_seat(
     }
     match ticket.seat.as_ref().map(|seat| (seat.holding, seat.category)) {
         Some((Holding::Sold { .. }, _)) if !voided.contains_key(&id) => {
-            Err(ticket.wrong("seat_taken", format!("“{name}” is sold here already")))
+            Err(ticket.wrong("seat_taken", format!("“{name}” is sold here already. {SEAT_REMEDY}")))
         }
         Some((Holding::Locked { .. } | Holding::Offered { .. }, _)) => {
             Err(ticket.wrong("seat_taken", format!("“{name}” is held by a buyer at the moment")))
