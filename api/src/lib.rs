@@ -5,20 +5,20 @@
 //! serves on a port. Routes, bodies, messages and status codes are those of the original application (see
 //! `docs/reference/COMPATIBILITY.md`). The member `code` distinguishes the cases that the original could not.
 //!
-//! The layers, from the bottom up: `wire` has headers, errors and values, `model` the bodies of responses, and `app`
-//! the shared state. `extract` has the
+//! The layers, from the bottom up: `wire` has headers, errors and values, `app` the shared state, and `extract` the
 //! parts of a request that handlers need. Above them are `routes`, `services`, `operator` and `openapi`. Each imports
-//! only from those before it. The HTML pages are the crate `holdfast-web`, which uses [`for_pages`].
+//! only from those before it. The bodies that pages and services read are the crate `holdfast-model`. The HTML pages
+//! are the crate `holdfast-web`, which uses [`for_pages`].
 //!
 //! This crate decides nothing. Whether a ticket is free, a price has changed or a caller may act is decided by the
 //! ledger when it applies the command.
 
 pub mod app;
+pub mod cluster_views;
 mod cors;
 mod extract;
 pub mod for_pages;
 mod middleware;
-pub mod model;
 mod openapi;
 mod operator;
 mod room_driver;

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use holdfast_model::operator::go_live::ProviderWebhooksView;
 use holdfast_raft::node::ProblemKind;
 use serde::Deserialize;
 use tokio::time::Instant;
 use utoipa::ToSchema;
-
-use crate::model::operator::go_live::ProviderWebhooksView;
 
 /// A restart of any part ends within this time.
 pub(super) const RESTART_MAX: Duration = Duration::from_secs(30);

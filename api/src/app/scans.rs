@@ -3,9 +3,9 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use holdfast_model::operator::audit::{CheckView, ChecksView};
 use tokio::time::Instant;
 
-use crate::model::operator::audit::{CheckView, ChecksView};
 use crate::wire::error::ApiError;
 
 /// Minimum interval between the starts of two scans.

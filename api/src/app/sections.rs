@@ -8,10 +8,10 @@ use std::sync::Arc;
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
+use holdfast_model::seat_maps::MapView;
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 
 use super::bounded_cache::BoundedCache;
-use crate::model::seat_maps::MapView;
 
 /// Number of shows in each of the cache's two tables.
 const SHOWS_MAX: usize = 1_024;

@@ -9,13 +9,13 @@ use holdfast_ledger::command::Service;
 use holdfast_ledger::entities::{AuditAction, AuditActor, AuditRow, AuditSubject};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::operator::audit::{AuditValues, AuditView};
 
 use super::users::role_names;
 use crate::app::{App, Ledger};
 use crate::extract::PageQuery;
 use crate::extract::paging::Paging;
 use crate::extract::roles::OperatorReader;
-use crate::model::operator::audit::{AuditValues, AuditView};
 use crate::wire::error::ApiError;
 
 fn values(action: AuditAction) -> Option<AuditValues> {
@@ -32,48 +32,46 @@ fn values(action: AuditAction) -> Option<AuditValues> {
     })
 }
 
-impl AuditView {
-    fn read(state: &Ledger, seq: u64, row: &AuditRow) -> Result<AuditView, StoreError> {
-        let email = |user| Ok::<_, StoreError>(query::personal(state, user)?.map(|personal| personal.email));
-        let actor_email = if let AuditActor::User(user) = row.actor { email(user)? } else { None };
-        let subject_name = match row.subject {
-            AuditSubject::User(user) => email(user)?.filter(|email| !email.is_empty()),
-            AuditSubject::Show(show) => query::show(state, show)?.map(|show| show.details.name),
-            AuditSubject::Ticket(ticket) => query::ticket(state, ticket)?.map(|ticket| ticket.title),
-            _ => None,
-        };
-        let (subject_kind, subject) = match &row.subject {
-            AuditSubject::Cluster => ("cluster", String::new()),
-            AuditSubject::User(user) => ("user", user.to_string()),
-            AuditSubject::Order(order) => ("order", order.to_string()),
-            AuditSubject::Ticket(ticket) => ("ticket", ticket.to_string()),
-            AuditSubject::Webhook(webhook) => ("webhook", webhook.to_string()),
-            AuditSubject::Key(key_id) => ("key", key_id.clone()),
-            AuditSubject::Node(node) => ("node", node.to_string()),
-            AuditSubject::Show(show) => ("show", show.to_string()),
-        };
-        Ok(AuditView {
-            seq,
-            actor_email,
-            subject_name,
-            values: values(row.action),
-            log_index: row.index,
-            time: rfc3339(row.time_ms),
-            actor: match row.actor {
-                AuditActor::Cluster => None,
-                AuditActor::User(user) => Some(user.to_string()),
-                AuditActor::Gate(gate) => Some(format!("gate:{gate}")),
-                AuditActor::Service(Service::Payments) => Some("service:payments".into()),
-                AuditActor::Service(Service::Notifications) => Some("service:notifications".into()),
-                AuditActor::Certificate(hash) => Some(format!("certificate:{}", HEXLOWER.encode(&hash))),
-            },
-            action: row.action.name().into(),
-            subject_kind: subject_kind.into(),
-            subject,
-            hash: HEXLOWER.encode(&row.hash),
-            previous_hash: HEXLOWER.encode(&row.previous_hash),
-        })
-    }
+fn read_audit_row(state: &Ledger, seq: u64, row: &AuditRow) -> Result<AuditView, StoreError> {
+    let email = |user| Ok::<_, StoreError>(query::personal(state, user)?.map(|personal| personal.email));
+    let actor_email = if let AuditActor::User(user) = row.actor { email(user)? } else { None };
+    let subject_name = match row.subject {
+        AuditSubject::User(user) => email(user)?.filter(|email| !email.is_empty()),
+        AuditSubject::Show(show) => query::show(state, show)?.map(|show| show.details.name),
+        AuditSubject::Ticket(ticket) => query::ticket(state, ticket)?.map(|ticket| ticket.title),
+        _ => None,
+    };
+    let (subject_kind, subject) = match &row.subject {
+        AuditSubject::Cluster => ("cluster", String::new()),
+        AuditSubject::User(user) => ("user", user.to_string()),
+        AuditSubject::Order(order) => ("order", order.to_string()),
+        AuditSubject::Ticket(ticket) => ("ticket", ticket.to_string()),
+        AuditSubject::Webhook(webhook) => ("webhook", webhook.to_string()),
+        AuditSubject::Key(key_id) => ("key", key_id.clone()),
+        AuditSubject::Node(node) => ("node", node.to_string()),
+        AuditSubject::Show(show) => ("show", show.to_string()),
+    };
+    Ok(AuditView {
+        seq,
+        actor_email,
+        subject_name,
+        values: values(row.action),
+        log_index: row.index,
+        time: rfc3339(row.time_ms),
+        actor: match row.actor {
+            AuditActor::Cluster => None,
+            AuditActor::User(user) => Some(user.to_string()),
+            AuditActor::Gate(gate) => Some(format!("gate:{gate}")),
+            AuditActor::Service(Service::Payments) => Some("service:payments".into()),
+            AuditActor::Service(Service::Notifications) => Some("service:notifications".into()),
+            AuditActor::Certificate(hash) => Some(format!("certificate:{}", HEXLOWER.encode(&hash))),
+        },
+        action: row.action.name().into(),
+        subject_kind: subject_kind.into(),
+        subject,
+        hash: HEXLOWER.encode(&row.hash),
+        previous_hash: HEXLOWER.encode(&row.previous_hash),
+    })
 }
 
 /// `GET /api/operator/audit`: returns the audit log, newest first.
@@ -84,7 +82,7 @@ impl AuditView {
 pub async fn list(State(app): State<App>, _: OperatorReader, listing: Paging) -> Result<Response, ApiError> {
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         let Page { rows, next } = query::audit(state, after, limit)?;
-        let rows = rows.iter().map(|(seq, row)| AuditView::read(state, *seq, row));
+        let rows = rows.iter().map(|(seq, row)| read_audit_row(state, *seq, row));
         Ok(Page { rows: rows.collect::<Result<Vec<_>, StoreError>>()?, next })
     };
     Ok(listing.respond(&listing.read(&app, read).await?, |row| row))

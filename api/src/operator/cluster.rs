@@ -12,8 +12,8 @@ use holdfast_raft::types::NodeRecord;
 use http::StatusCode;
 
 use crate::app::{App, Ledger};
+use crate::cluster_views::members::{ClusterView, LedgerView, MemberView, ProblemView, SpareView};
 use crate::extract::roles::OperatorReader;
-use crate::model::operator::cluster::{ClusterView, LedgerView, MemberView, ProblemView, SpareView};
 use crate::routes::live::{self, Frame, Reader, ResumeQuery, Watched};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;

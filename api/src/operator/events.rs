@@ -8,8 +8,8 @@ use holdfast_relay::publisher::{Phase, Status};
 use http::StatusCode;
 
 use crate::app::App;
+use crate::cluster_views::events::{ConsumerView, EventsView, RelayView, StreamView};
 use crate::extract::roles::OperatorReader;
-use crate::model::operator::events::{ConsumerView, EventsView, RelayView, StreamView};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 

@@ -9,13 +9,13 @@ use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::operator::go_live::{BackupsView, GoLiveView, SellerAccountView, TestEmailView};
 use http::{HeaderMap, StatusCode};
 
 use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, PageQuery, ReadQuery, idempotency};
-use crate::model::operator::go_live::{BackupsView, GoLiveView, SellerAccountView, TestEmailView};
 use crate::wire::error::ApiError;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;

@@ -8,12 +8,12 @@ use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::state::Meta;
+use holdfast_model::operator::audit::{CheckView, ChecksView};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 
 use crate::app::App;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::model::operator::audit::{CheckView, ChecksView};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;

@@ -10,6 +10,7 @@ use holdfast_ledger::entities::Order;
 use holdfast_ledger::id::{Id, OrderId, UserId};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::orders::OrderView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
@@ -22,9 +23,9 @@ use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::{LongListing, Paging};
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
-use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::routes::order_email::withheld_emails;
+use crate::routes::orders::view::order_view;
 use crate::routes::orders::{respond, respond_page};
 use crate::routes::refund_part::RefundBody;
 use crate::routes::refund_requests::ReasonBody;
@@ -40,7 +41,7 @@ pub struct OrdersQuery {
     /// The id of an order, of a ticket or of a user, or a complete email address.
     q: Option<String>,
     /// `created`, `awaiting:payment`, `complete`, `cancelled` or `refunded`.
-    #[param(value_type = Option<crate::wire::statuses::OrderStatus>, inline)]
+    #[param(value_type = Option<holdfast_model::statuses::OrderStatus>, inline)]
     status: Option<String>,
 }
 
@@ -246,7 +247,7 @@ pub async fn show(
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);
     }
-    let mut view = OrderView::new(id, &order, seen.time, seen.extensions_max).with(&details);
+    let mut view = order_view(id, &order, seen.time, seen.extensions_max, &details);
     (view.withheld_emails, view.email_rejected) = emails;
     let mut response = json(StatusCode::OK, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());

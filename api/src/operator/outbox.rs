@@ -6,8 +6,8 @@ use holdfast_raft::node::Consistency;
 use http::StatusCode;
 
 use crate::app::App;
+use crate::cluster_views::events::OutboxView;
 use crate::extract::roles::OperatorReader;
-use crate::model::operator::events::OutboxView;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 

@@ -5,6 +5,7 @@ use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{PaymentMethod, PaymentMethods};
 use holdfast_ledger::query;
+use holdfast_model::payments::PaymentMethodsView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 
@@ -12,7 +13,6 @@ use crate::app::{App, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::model::payments::PaymentMethodsView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, request};
 use crate::wire::headers::{json, marked};

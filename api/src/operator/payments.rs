@@ -11,6 +11,8 @@ use holdfast_ledger::entities::Payment;
 use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::query::{self, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::choices;
+use holdfast_model::payments::OpenPaymentView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
@@ -20,9 +22,7 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
-use crate::model::payments::OpenPaymentView;
 use crate::routes::payments::refund_status;
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, marked};
@@ -46,34 +46,32 @@ fn find(state: &Ledger, id: PaymentId) -> Result<Option<Found>, StoreError> {
     query::payment(state, id)?.map(|payment| with_failed(state, payment)).transpose()
 }
 
-impl<'a> OpenPaymentView<'a> {
-    fn new(id: PaymentId, (payment, failed_minor): &'a Found, now_ms: u64) -> OpenPaymentView<'a> {
-        let (refund, refund_failure) = refund_status(payment.refund.as_ref());
-        let amount = |minor: u64| (minor > 0).then(|| Price::new(minor, payment.currency));
-        OpenPaymentView {
-            id,
-            order_id: payment.order,
-            user_id: payment.user,
-            status: payment.status.into(),
-            next: payment.next.map(Into::into),
-            amount: Price::new(payment.amount_minor, payment.currency),
-            currency: payment.currency,
-            attempt: payment.attempt,
-            intent_id: payment.intent_id.as_deref().map(Cow::from),
-            failure: payment.failure.as_deref().map(Cow::from),
-            refund,
-            refund_failure: refund_failure.map(Cow::from),
-            failed_amount: amount(*failed_minor),
-            overpaid_amount: payment.journal().and_then(|journal| amount(journal.overpaid_open_minor())),
-            disputed_amount: payment.journal().and_then(|journal| amount(journal.disputed_minor)),
-            held_amount: payment.journal().and_then(|journal| amount(journal.awaiting_balance_minor())),
-            repeated_amount: payment.journal().and_then(|journal| amount(journal.repeated_minor())),
-            journal: payment.journal().map(Into::into),
-            dispute: payment.dispute.map(Into::into),
-            fault: payment.fault.as_deref().map(Cow::from),
-            open_for_seconds: now_ms.saturating_sub(payment.changed_ms) / 1_000,
-            created_at: rfc3339(payment.created_ms),
-        }
+fn open_payment_view<'a>(id: PaymentId, (payment, failed_minor): &'a Found, now_ms: u64) -> OpenPaymentView<'a> {
+    let (refund, refund_failure) = refund_status(payment.refund.as_ref());
+    let amount = |minor: u64| (minor > 0).then(|| Price::new(minor, payment.currency));
+    OpenPaymentView {
+        id,
+        order_id: payment.order,
+        user_id: payment.user,
+        status: payment.status.into(),
+        next: payment.next.map(Into::into),
+        amount: Price::new(payment.amount_minor, payment.currency),
+        currency: payment.currency,
+        attempt: payment.attempt,
+        intent_id: payment.intent_id.as_deref().map(Cow::from),
+        failure: payment.failure.as_deref().map(Cow::from),
+        refund,
+        refund_failure: refund_failure.map(Cow::from),
+        failed_amount: amount(*failed_minor),
+        overpaid_amount: payment.journal().and_then(|journal| amount(journal.overpaid_open_minor())),
+        disputed_amount: payment.journal().and_then(|journal| amount(journal.disputed_minor)),
+        held_amount: payment.journal().and_then(|journal| amount(journal.awaiting_balance_minor())),
+        repeated_amount: payment.journal().and_then(|journal| amount(journal.repeated_minor())),
+        journal: payment.journal().map(Into::into),
+        dispute: payment.dispute.map(Into::into),
+        fault: payment.fault.as_deref().map(Cow::from),
+        open_for_seconds: now_ms.saturating_sub(payment.changed_ms) / 1_000,
+        created_at: rfc3339(payment.created_ms),
     }
 }
 
@@ -123,7 +121,7 @@ pub async fn stuck(
         Ok(Page { rows: rows.collect::<Result<_, StoreError>>()?, next: page.next })
     };
     let seen = listing.read(&app, find).await?;
-    Ok(listing.respond(&seen, |(id, payment)| OpenPaymentView::new(*id, payment, seen.now_ms)))
+    Ok(listing.respond(&seen, |(id, payment)| open_payment_view(*id, payment, seen.now_ms)))
 }
 
 /// `GET /api/operator/payments/:id`: returns one payment.
@@ -176,7 +174,7 @@ pub async fn retry_capture(
 fn respond(status: StatusCode, id: PaymentId, seen: &Reading<Option<Found>>) -> Result<Response, ApiError> {
     let not_found = || ApiError::not_found("payment_not_found").log_index(seen.index);
     let payment = seen.value.as_ref().ok_or_else(not_found)?;
-    let mut response = json(status, &OpenPaymentView::new(id, payment, seen.now_ms), seen.index);
+    let mut response = json(status, &open_payment_view(id, payment, seen.now_ms), seen.index);
     response.headers_mut().insert(header::ETAG, tag(payment).value());
     Ok(response)
 }

@@ -4,6 +4,8 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Claims, Command, MoneyAction};
 use holdfast_ledger::query;
+use holdfast_model::orders::OrderView;
+use holdfast_model::refunds::{HeldRefunds, OwedRefund, RefundView, SuspendedShow};
 use http::{HeaderMap, StatusCode};
 
 use crate::app::App;
@@ -12,10 +14,9 @@ use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, ReadQuery, idempotency};
-use crate::model::orders::OrderView;
-use crate::model::refunds::{HeldRefunds, OwedRefund, RefundView, SuspendedShow};
 use crate::routes::expected::ActionBody;
 use crate::routes::refund_requests::ReasonBody;
+use crate::routes::refunds::refund_view;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked};
@@ -31,7 +32,7 @@ pub async fn refunds_owed(State(app): State<App>, _: OperatorReader, listing: Pa
     Ok(listing.respond(&seen, |(order_id, id, refund)| OwedRefund {
         order_id: *order_id,
         currency: refund.currency,
-        refund: RefundView { failure: refund.failure.clone(), ..RefundView::new((*id, refund.clone())) },
+        refund: RefundView { failure: refund.failure.clone(), ..refund_view((*id, refund.clone())) },
     }))
 }
 

@@ -12,6 +12,8 @@ use holdfast_ledger::entities::{Personal, Roles, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::choices;
+use holdfast_model::operator::accounts::AccountView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
@@ -22,9 +24,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::{LongListing, Paging};
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
-use crate::model::operator::accounts::AccountView;
 use crate::routes::users::{check_older_forms, email_refused, new_email};
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, path_id, request};
 use crate::wire::headers::{Tag, json, marked};
@@ -38,22 +38,20 @@ pub(super) fn role_names(Roles { seller, operator_read, operator_admin }: Roles)
     held.filter(|(_, has)| *has).map(|(name, _)| name.into()).collect()
 }
 
-impl<'a> AccountView<'a> {
-    pub fn new(id: UserId, user: &User, personal: Option<&'a Personal>) -> AccountView<'a> {
-        AccountView {
-            id,
-            email: personal.map(|personal| personal.email.as_str()).map(Cow::from),
-            roles: role_names(user.roles),
-            banned: user.banned,
-            erased: user.erased,
-            guest: user.guest.is_some(),
-            verified: user.verified,
-            locks_live: user.locks_live,
-            sessions: user.sessions,
-            expiries_in_row: user.expiries_in_row,
-            version: user.version,
-            created_at: rfc3339(user.created_ms),
-        }
+pub fn account_view<'a>(id: UserId, user: &User, personal: Option<&'a Personal>) -> AccountView<'a> {
+    AccountView {
+        id,
+        email: personal.map(|personal| personal.email.as_str()).map(Cow::from),
+        roles: role_names(user.roles),
+        banned: user.banned,
+        erased: user.erased,
+        guest: user.guest.is_some(),
+        verified: user.verified,
+        locks_live: user.locks_live,
+        sessions: user.sessions,
+        expiries_in_row: user.expiries_in_row,
+        version: user.version,
+        created_at: rfc3339(user.created_ms),
     }
 }
 
@@ -96,7 +94,7 @@ pub async fn search(
         }
     };
     let seen = listing.read(&app, find).await?;
-    Ok(listing.respond(&seen, |(id, user, personal)| AccountView::new(*id, user, personal.as_ref())))
+    Ok(listing.respond(&seen, |(id, user, personal)| account_view(*id, user, personal.as_ref())))
 }
 
 /// Responds with the accounts and guests whose email address contains `part`.
@@ -105,7 +103,7 @@ async fn with_part(app: &App, listing: &Paging, part: &str) -> Result<Response, 
     let search = query::EmailPart { part: &part, shown: email::shown };
     let find = |state: &Ledger, after: Option<&Cursor>, limit| query::users_by_email_part(state, search, after, limit);
     let seen = listing.search_long(app, find).await?;
-    Ok(listing.respond(&seen, |(id, user, personal)| AccountView::new(*id, user, Some(personal))))
+    Ok(listing.respond(&seen, |(id, user, personal)| account_view(*id, user, Some(personal))))
 }
 
 /// `GET /api/operator/users/:id`: returns one account.
@@ -296,7 +294,7 @@ async fn changed(app: &App, id: UserId, done: &Done) -> Result<Response, ApiErro
 fn respond(id: UserId, seen: &Reading<Option<(User, Option<Personal>)>>) -> Result<Response, ApiError> {
     let not_found = || ApiError::not_found("user_not_found").log_index(seen.index);
     let (user, personal) = seen.value.as_ref().ok_or_else(not_found)?;
-    let mut response = json(StatusCode::OK, &AccountView::new(id, user, personal.as_ref()), seen.index);
+    let mut response = json(StatusCode::OK, &account_view(id, user, personal.as_ref()), seen.index);
     response.headers_mut().insert(header::ETAG, tag(user).value());
     Ok(response)
 }

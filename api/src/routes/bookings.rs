@@ -10,17 +10,18 @@ use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::bookings::{BookingKindView, BookingTotalView, BookingView};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
+use super::receipts::read_booking_lines;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, QueryOf, ReadQuery};
-use crate::model::bookings::{BookingKindView, BookingLineView, BookingTotalView, BookingView};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
@@ -93,7 +94,7 @@ fn view(state: &Ledger, order: OrderId, booking: Booking) -> Result<BookingView,
         provider_id: record.intent_id.clone(),
         provider_refund_id: booking.reference.clone(),
         currency: booking.currency,
-        lines: BookingLineView::all_of(state, record)?,
+        lines: read_booking_lines(state, record)?,
     })
 }
 

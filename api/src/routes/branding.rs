@@ -8,6 +8,7 @@ use holdfast_ledger::entities::{Branding, BrandingChange, Language, LogoInfo, Pi
 use holdfast_ledger::limits::{LANGUAGES_MAX, SHOP_NAME_CHARS_MAX};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::organisers::{LogoView, SellersName};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
@@ -19,7 +20,6 @@ use crate::extract::body::{self, JsonBody};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::roles::Operator;
 use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency, language};
-use crate::model::organisers::{LogoView, SellersName};
 use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, changed, request, text};

@@ -6,6 +6,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::Change;
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query::{self, Cursor};
+use holdfast_model::tickets::ChangeView;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
@@ -13,7 +14,6 @@ use crate::extract::holder::Holder;
 use crate::extract::paging::Paging;
 use crate::extract::session::Identity;
 use crate::extract::{PageQuery, PathText};
-use crate::model::tickets::ChangeView;
 use crate::routes::orders::owned;
 use crate::routes::shows::visible_ticket;
 use crate::wire::error::ApiError;

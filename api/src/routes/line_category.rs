@@ -4,23 +4,26 @@ use holdfast_ledger::entities::{Order, Ticket};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::line_category::LineCategory;
 
 use crate::app::Ledger;
-use crate::model::line_category::LineCategory;
 
-impl LineCategory {
-    pub fn read(state: &Ledger, order: &Order, id: TicketId, ticket: &Ticket) -> Result<LineCategory, StoreError> {
-        let category_id = ticket.allocation.map(|allocation| allocation.category);
-        let mut lines = order.lines.iter().zip(&order.terms).enumerate();
-        let Some((at, (_, terms))) = lines.find(|(_, (line, _))| line.ticket == id) else {
-            return Ok(LineCategory { category_id, ..LineCategory::default() });
-        };
-        // An exchange keeps the terms of the first ticket, for its receipt.
-        let is_exchanged = order.exchanged().iter().any(|exchanged| exchanged.line as usize == at);
-        let category_name = match category_id.filter(|_| is_exchanged) {
-            Some(category) => query::category(state, category)?.map(|category| category.name),
-            None => terms.category.clone(),
-        };
-        Ok(LineCategory { category_id, category_name, price_name: terms.price_name.clone() })
-    }
+pub fn read_line_category(
+    state: &Ledger,
+    order: &Order,
+    id: TicketId,
+    ticket: &Ticket,
+) -> Result<LineCategory, StoreError> {
+    let category_id = ticket.allocation.map(|allocation| allocation.category);
+    let mut lines = order.lines.iter().zip(&order.terms).enumerate();
+    let Some((at, (_, terms))) = lines.find(|(_, (line, _))| line.ticket == id) else {
+        return Ok(LineCategory { category_id, ..LineCategory::default() });
+    };
+    // An exchange keeps the terms of the first ticket, for its receipt.
+    let is_exchanged = order.exchanged().iter().any(|exchanged| exchanged.line as usize == at);
+    let category_name = match category_id.filter(|_| is_exchanged) {
+        Some(category) => query::category(state, category)?.map(|category| category.name),
+        None => terms.category.clone(),
+    };
+    Ok(LineCategory { category_id, category_name, price_name: terms.price_name.clone() })
 }

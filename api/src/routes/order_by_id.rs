@@ -3,13 +3,13 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::query;
+use holdfast_model::orders::OrderView;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::{App, Reading};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::{Fresh, PathText, ReadQuery};
-use crate::model::orders::OrderView;
 use crate::routes::box_office;
 use crate::routes::orders::{owned, respond};
 use crate::wire::error::ApiError;

@@ -14,38 +14,37 @@ use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::bank_transfers::BankAccountView;
+use holdfast_model::days::DaysView;
+use holdfast_model::line_category::LineCategory;
+use holdfast_model::refunds::RefundRequestView;
+use holdfast_model::seat::SeatView;
 use holdfast_raft::node::Consistency;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::line_category::read_line_category;
+use super::shows::days::days_of_sale;
 use crate::app::{App, Ledger};
-use crate::model::bank_transfers::BankAccountView;
-use crate::model::days::DaysView;
-use crate::model::line_category::LineCategory;
-use crate::model::refunds::RefundRequestView;
-use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
 use crate::routes::line_changes::LineChange;
 use crate::routes::refunds::MoneyBack;
 
-impl<'a> RefundRequestView<'a> {
-    pub fn new(request: &'a RefundRequest) -> RefundRequestView<'a> {
-        let given = |text: &'a str| Some(text).filter(|text| !text.is_empty());
-        let (answer, answer_reason) = match &request.answer {
-            None => (None, None),
-            Some(RefundAnswer::Granted) => (Some("granted"), None),
-            Some(RefundAnswer::Refused { reason, .. }) => (Some("refused"), given(reason)),
-        };
-        let tickets = |is: fn(TicketAnswer) -> bool| {
-            request.tickets.iter().filter(|it| is(it.answer)).map(|it| it.ticket).collect()
-        };
-        RefundRequestView {
-            asked_at: rfc3339(request.asked_ms),
-            reason: given(&request.reason).map(Cow::from),
-            answer: answer.map(Cow::from),
-            answer_reason: answer_reason.map(Cow::from),
-            open_ticket_ids: tickets(|answer| answer == TicketAnswer::Open),
-            refused_ticket_ids: tickets(TicketAnswer::is_refused),
-        }
+pub fn refund_request_view<'a>(request: &'a RefundRequest) -> RefundRequestView<'a> {
+    let given = |text: &'a str| Some(text).filter(|text| !text.is_empty());
+    let (answer, answer_reason) = match &request.answer {
+        None => (None, None),
+        Some(RefundAnswer::Granted) => (Some("granted"), None),
+        Some(RefundAnswer::Refused { reason, .. }) => (Some("refused"), given(reason)),
+    };
+    let tickets =
+        |is: fn(TicketAnswer) -> bool| request.tickets.iter().filter(|it| is(it.answer)).map(|it| it.ticket).collect();
+    RefundRequestView {
+        asked_at: rfc3339(request.asked_ms),
+        reason: given(&request.reason).map(Cow::from),
+        answer: answer.map(Cow::from),
+        answer_reason: answer_reason.map(Cow::from),
+        open_ticket_ids: tickets(|answer| answer == TicketAnswer::Open),
+        refused_ticket_ids: tickets(TicketAnswer::is_refused),
     }
 }
 
@@ -136,7 +135,7 @@ impl OrderDetails {
         let mut details = OrderDetails::default();
         for (id, order) in orders {
             for (ticket, sale) in exchanged_sales(order) {
-                details.exchanged_days.entry(*id).or_default().push(DaysView::of_sale(state, ticket, sale)?);
+                details.exchanged_days.entry(*id).or_default().push(days_of_sale(state, ticket, sale)?);
             }
             for line in &order.lines {
                 if let Some(ticket) = shows.ordered_ticket(state, line.ticket)? {
@@ -147,7 +146,7 @@ impl OrderDetails {
                     if ticket.allocation.is_some() {
                         details
                             .categories
-                            .insert((*id, line.ticket), LineCategory::read(state, order, line.ticket, &ticket)?);
+                            .insert((*id, line.ticket), read_line_category(state, order, line.ticket, &ticket)?);
                     }
                     details.tickets.insert(line.ticket, ticket);
                 }
@@ -275,7 +274,7 @@ impl OrderDetails {
 
     /// Returns the order's refund request, if there is one.
     pub fn refund_request(&self, order: OrderId) -> Option<RefundRequestView<'_>> {
-        self.requests.get(&order).map(RefundRequestView::new)
+        self.requests.get(&order).map(refund_request_view)
     }
 
     /// Returns whether the order was charged back.
@@ -290,7 +289,7 @@ impl OrderDetails {
         for category in self.categories.values() {
             serde_json::to_writer(&mut shown, category).expect("our views have a JSON form");
         }
-        for request in self.requests.values().map(RefundRequestView::new) {
+        for request in self.requests.values().map(refund_request_view) {
             serde_json::to_writer(&mut shown, &request).expect("our views have a JSON form");
         }
         for back in self.money_back.values() {

@@ -11,6 +11,8 @@ use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::orders::EmailKind;
+use holdfast_model::whole_order::OrderEmail;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 use http::StatusCode;
@@ -25,8 +27,6 @@ use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, precondition};
-use crate::model::orders::EmailKind;
-use crate::model::whole_order::OrderEmail;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, path_id, request};
@@ -50,12 +50,10 @@ pub fn withheld_emails(state: &Ledger, id: OrderId) -> Result<Vec<EmailKind>, St
     Ok(lacks_tickets.then_some(EmailKind::Tickets).into_iter().chain(news.into_iter().map(EmailKind::from)).collect())
 }
 
-impl OrderEmail {
-    pub(super) fn read(state: &Ledger, caller: &Caller, id: OrderId) -> Result<OrderEmail, StoreError> {
-        let email = query::personal(state, caller.signed_in.user)?.map(|personal| personal.email).unwrap_or_default();
-        let by_link = caller.is_by_link();
-        Ok(OrderEmail { email, withheld: query::is_email_withheld(state, id)?, by_link })
-    }
+pub(super) fn read_order_email(state: &Ledger, caller: &Caller, id: OrderId) -> Result<OrderEmail, StoreError> {
+    let email = query::personal(state, caller.signed_in.user)?.map(|personal| personal.email).unwrap_or_default();
+    let by_link = caller.is_by_link();
+    Ok(OrderEmail { email, withheld: query::is_email_withheld(state, id)?, by_link })
 }
 
 /// `GET /api/orders/:id/email`: returns the address of one of the caller's orders, and whether its confirmation was
@@ -74,7 +72,7 @@ async fn show(
 }
 
 async fn respond(app: &App, caller: &Caller, id: OrderId, freshness: Consistency) -> Result<Response, ApiError> {
-    let read = |state: &Ledger| Ok((query::order(state, id)?, OrderEmail::read(state, caller, id)?));
+    let read = |state: &Ledger| Ok((query::order(state, id)?, read_order_email(state, caller, id)?));
     let seen = app.read(freshness, read).await?;
     let (order, email) = seen.value;
     owned(order, caller, seen.index)?;

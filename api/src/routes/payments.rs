@@ -20,6 +20,8 @@ use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::secret::Secret;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::orders::OrderView;
+use holdfast_model::payments::{NextAction, PaymentView, failure_code};
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use holdfast_raft::state::RowWatch;
@@ -33,8 +35,6 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, holder, idempotency};
-use crate::model::orders::OrderView;
-use crate::model::payments::{NextAction, PaymentView, failure_code};
 use crate::routes::answers::{AnswerBody, read_answers};
 use crate::routes::orders::{self};
 use crate::routes::users;
@@ -71,41 +71,44 @@ request! {
 
 impl Members for PayBody<'_> {}
 
-impl<'a> PaymentView<'a> {
-    pub(super) fn for_payer(id: PaymentId, payment: &'a Payment, order: &Order, attempts_left: u32) -> PaymentView<'a> {
-        PaymentView { attempts_left: Some(attempts_left), ..PaymentView::new(id, payment, order) }
-    }
+pub(super) fn payers_payment_view<'a>(
+    id: PaymentId,
+    payment: &'a Payment,
+    order: &Order,
+    attempts_left: u32,
+) -> PaymentView<'a> {
+    PaymentView { attempts_left: Some(attempts_left), ..payment_view(id, payment, order) }
+}
 
-    pub(super) fn new(id: PaymentId, payment: &'a Payment, order: &Order) -> PaymentView<'a> {
-        let (status, refunded_minor, refund) = payment.shown();
-        let late = payment.tagged.late_money.as_ref().map(|_| ARRIVED_LATE);
-        PaymentView {
-            id,
-            order_id: payment.order,
-            status: status.into(),
-            cancelling: payment.next == Some(PaymentStep::Void) || is_abandoned(payment),
-            order_status: convert::order_status(order.status),
-            amount: Price::new(payment.amount_minor, payment.currency),
-            amount_minor: payment.amount_minor,
-            currency: payment.currency,
-            attempt: payment.attempt,
-            version: payment.version,
-            intent_id: payment.intent_id.as_deref().map(Cow::from),
-            next_action: payment
-                .action_url
-                .as_deref()
-                .filter(|_| !is_abandoned(payment))
-                .map(|url| NextAction { url: url.into() }),
-            failure: payment.failure.as_deref().map(for_buyer).or(late).or(payment.price_fault()).map(Cow::from),
-            refunded: (refunded_minor > 0).then(|| Price::new(refunded_minor, payment.currency)),
-            refund: match payment.next {
-                Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),
-                _ => refund_status(refund.as_ref()).0,
-            },
-            dispute: payment.dispute.map(Into::into),
-            attempts_left: None,
-            created_at: rfc3339(payment.created_ms),
-        }
+pub(super) fn payment_view<'a>(id: PaymentId, payment: &'a Payment, order: &Order) -> PaymentView<'a> {
+    let (status, refunded_minor, refund) = payment.shown();
+    let late = payment.tagged.late_money.as_ref().map(|_| ARRIVED_LATE);
+    PaymentView {
+        id,
+        order_id: payment.order,
+        status: status.into(),
+        cancelling: payment.next == Some(PaymentStep::Void) || is_abandoned(payment),
+        order_status: convert::order_status(order.status),
+        amount: Price::new(payment.amount_minor, payment.currency),
+        amount_minor: payment.amount_minor,
+        currency: payment.currency,
+        attempt: payment.attempt,
+        version: payment.version,
+        intent_id: payment.intent_id.as_deref().map(Cow::from),
+        next_action: payment
+            .action_url
+            .as_deref()
+            .filter(|_| !is_abandoned(payment))
+            .map(|url| NextAction { url: url.into() }),
+        failure: payment.failure.as_deref().map(for_buyer).or(late).or(payment.price_fault()).map(Cow::from),
+        refunded: (refunded_minor > 0).then(|| Price::new(refunded_minor, payment.currency)),
+        refund: match payment.next {
+            Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),
+            _ => refund_status(refund.as_ref()).0,
+        },
+        dispute: payment.dispute.map(Into::into),
+        attempts_left: None,
+        created_at: rfc3339(payment.created_ms),
     }
 }
 
@@ -421,7 +424,7 @@ fn too_late(status: OrderStatus) -> ApiError {
 /// Returns the response for a payment that has begun. Its entity tag differs from that of a `GET`, which also includes
 /// `attemptsLeft`.
 fn begun(status: StatusCode, id: PaymentId, payment: &Payment, order: &Order, log_index: u64) -> Response {
-    let response = json(status, &PaymentView::new(id, payment, order), log_index);
+    let response = json(status, &payment_view(id, payment, order), log_index);
     let mut response = located(response, &format!("/api/payments/{id}"));
     response.headers_mut().insert(header::ETAG, Tag::of(payment.version).with(&[order.version]).value());
     response
@@ -475,7 +478,7 @@ pub async fn show(
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);
     }
-    let view = PaymentView::for_payer(id, &payment, &order, attempts_left);
+    let view = payers_payment_view(id, &payment, &order, attempts_left);
     let mut response = json(StatusCode::OK, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)

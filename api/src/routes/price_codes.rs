@@ -11,6 +11,8 @@ use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PRICE_CODE_CHARS_MAX;
 use holdfast_ledger::query::{self, KnownCode};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::prices::{CurrentPriceView, NamedPriceView};
+use holdfast_model::shows::CategoryView;
 use holdfast_raft::node::Consistency;
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -18,8 +20,6 @@ use utoipa::IntoParams;
 use crate::app::{App, Ledger};
 use crate::extract::Limited;
 use crate::extract::session::Caller;
-use crate::model::prices::{CurrentPriceView, NamedPriceView};
-use crate::model::shows::CategoryView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw};
 

@@ -7,27 +7,24 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Command, Service};
-use holdfast_ledger::entities::{
-    Booking, BookingKind, BookingMethod, Customer, CustomerLine, Issuer, Permission, Sale,
-};
+use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Customer, CustomerLine, Permission, Sale};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, BookingRecord};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::bookings::{BookingLineView, CorrectionView, CustomerLineView, RateView, ReceiptKind, ReceiptView};
+use holdfast_model::days::DaysView;
+use holdfast_model::sales::CauseView;
+use holdfast_model::seat::SeatView;
 use http::{HeaderMap, StatusCode};
 
+use super::shows::days::days_of_sale;
 use crate::app::{App, Ledger};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
-use crate::model::bookings::{
-    BookingLineView, CorrectionView, CustomerLineView, IssuerView, MethodView, RateView, ReceiptKind, ReceiptView,
-};
-use crate::model::days::DaysView;
-use crate::model::sales::CauseView;
-use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked};
@@ -41,8 +38,6 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(receipts_to_send), Need::SignIn, Load::Exempt)
 }
 
-holdfast_events::same_variants!(BookingMethod => MethodView: Card, Cash, Terminal, Invoice, Complimentary, Free, Manual, External);
-
 /// Returns the net amount, the tax and the gross amount.
 pub(super) fn amounts(gross_minor: u64, tax_minor: u64, currency: Currency) -> [Price; 3] {
     [gross_minor - tax_minor, tax_minor, gross_minor].map(|minor| Price::new(minor, currency))
@@ -54,12 +49,6 @@ pub(super) fn rates(booking: &Booking) -> Vec<RateView> {
         RateView { tax_rate: rate.to_string(), net, tax, gross }
     });
     rates.collect()
-}
-
-impl From<Issuer> for IssuerView {
-    fn from(Issuer { name, legal_name, address, tax_number, tagged }: Issuer) -> IssuerView {
-        IssuerView { name, legal_name, address, tax_number, tax_note: tagged.tax_note }
-    }
 }
 
 fn seat(Sale { show, details, zone, .. }: Sale, admits: DaysView) -> SeatView<'static> {
@@ -78,29 +67,27 @@ fn seat(Sale { show, details, zone, .. }: Sale, admits: DaysView) -> SeatView<'s
     }
 }
 
-impl BookingLineView {
-    pub(super) fn all_of(state: &Ledger, record: BookingRecord) -> Result<Vec<BookingLineView>, StoreError> {
-        let BookingRecord { booking, sales, discounts, .. } = record;
-        let mut views = Vec::with_capacity(sales.len());
-        for ((line, (sale, terms)), discount) in booking.lines.iter().zip(sales).zip(discounts) {
-            let [net, tax, gross] = amounts(line.gross_minor, line.tax_minor, booking.currency);
-            let admits = DaysView::of_sale(state, line.ticket, &sale)?;
-            views.push(BookingLineView {
-                ticket_id: line.ticket,
-                title: sale.title.clone(),
-                category: terms.category,
-                price_name: terms.price_name,
-                discount,
-                resale: line.is_resale,
-                tax_rate: line.tax_rate.to_string(),
-                net,
-                tax,
-                gross,
-                seat: seat(sale, admits),
-            });
-        }
-        Ok(views)
+pub(super) fn read_booking_lines(state: &Ledger, record: BookingRecord) -> Result<Vec<BookingLineView>, StoreError> {
+    let BookingRecord { booking, sales, discounts, .. } = record;
+    let mut views = Vec::with_capacity(sales.len());
+    for ((line, (sale, terms)), discount) in booking.lines.iter().zip(sales).zip(discounts) {
+        let [net, tax, gross] = amounts(line.gross_minor, line.tax_minor, booking.currency);
+        let admits = days_of_sale(state, line.ticket, &sale)?;
+        views.push(BookingLineView {
+            ticket_id: line.ticket,
+            title: sale.title.clone(),
+            category: terms.category,
+            price_name: terms.price_name,
+            discount,
+            resale: line.is_resale,
+            tax_rate: line.tax_rate.to_string(),
+            net,
+            tax,
+            gross,
+            seat: seat(sale, admits),
+        });
     }
+    Ok(views)
 }
 
 pub(super) fn customer_lines(lines: Vec<CustomerLine>) -> Vec<CustomerLineView> {
@@ -165,7 +152,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             tax,
             gross,
             rates: rates(booking),
-            lines: BookingLineView::all_of(state, query::receipt_record(state, order, at, booking.clone())?)?,
+            lines: read_booking_lines(state, query::receipt_record(state, order, at, booking.clone())?)?,
         });
     }
     Ok(views)

@@ -13,8 +13,13 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::line_category::LineCategory;
+use holdfast_model::refunds::{RequestView, RequestedView, SaleRefundView};
+use holdfast_model::seat::SeatView;
 use http::{HeaderMap, StatusCode};
 
+use super::line_category::read_line_category;
+use super::refunds::refund_view;
 use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
@@ -23,9 +28,6 @@ use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::session::secrets::Buyer;
 use crate::extract::{PageQuery, PathText, acting, idempotency};
-use crate::model::line_category::LineCategory;
-use crate::model::refunds::{RefundView, RequestView, RequestedView, SaleRefundView};
-use crate::model::seat::SeatView;
 use crate::routes::expected::ActionBody;
 use crate::routes::refund_requests::ReasonBody;
 use crate::wire::error::ApiError;
@@ -83,7 +85,7 @@ impl OpenRequest {
         for (line, left_minor) in lines.filter(|(line, _)| is_open(line.ticket)) {
             let admitted_ms = query::admission(state, line.ticket)?.map(|admission| admission.admitted_ms);
             let Some(ticket) = query::ticket(state, line.ticket)? else { continue };
-            let category = LineCategory::read(state, &order, line.ticket, &ticket)?;
+            let category = read_line_category(state, &order, line.ticket, &ticket)?;
             let holder_name = caller.name_on_ticket(state, (id, &order), (line.ticket, &ticket))?;
             tickets.push(Requested { id: line.ticket, ticket, category, holder_name, left_minor, admitted_ms });
         }
@@ -182,7 +184,7 @@ pub async fn respond_with_refund(
         query::order(state, id)?.map_or(Ok(Vec::new()), |order| query::refunds_of_order(state, id, &order))
     };
     let seen = app.read_own(done.index, read).await?;
-    let refund = seen.value.into_iter().find(|(refund, _)| is_own(*refund)).map(RefundView::new);
+    let refund = seen.value.into_iter().find(|(refund, _)| is_own(*refund)).map(refund_view);
     Ok(marked(json(status, &SaleRefundView { order_id: id, refund }, seen.index), done.replayed))
 }
 

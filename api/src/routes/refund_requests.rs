@@ -10,6 +10,7 @@ use holdfast_ledger::command::{Command, Expected};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::{ORDER_TICKETS_MAX, REASON_CHARS_MAX};
 use holdfast_ledger::query;
+use holdfast_model::orders::OrderView;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::App;
@@ -17,7 +18,6 @@ use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
-use crate::model::orders::OrderView;
 use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::orders::respond;
 use crate::wire::cards;

@@ -7,39 +7,37 @@ use holdfast_ledger::entities::{Order, OrderRefund, OrderStatus, RefundLine};
 use holdfast_ledger::id::{OrderId, RefundId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::payments::failure_code;
+use holdfast_model::refunds::{RefundLineView, RefundView, TicketRefund, WithdrawalView};
 use serde::Serialize;
 
 use crate::app::Ledger;
-use crate::model::payments::failure_code;
-use crate::model::refunds::{RefundLineView, RefundView, TicketRefund, WithdrawalView};
 
-impl RefundView {
-    pub fn new((id, refund): (RefundId, OrderRefund)) -> RefundView {
-        let line = |&RefundLine { ticket, amount_minor, .. }: &RefundLine| RefundLineView {
-            ticket_id: ticket,
-            amount: Price::new(amount_minor, refund.currency),
-            amount_minor,
-        };
-        RefundView {
-            id,
-            version: refund.version,
-            status: refund.status.into(),
-            reason: refund.reason.into(),
-            channel: refund.channel.into(),
-            amount: Price::new(refund.amount_minor(), refund.currency),
-            amount_minor: refund.amount_minor(),
-            tickets: refund.lines.iter().map(line).collect(),
-            failure: refund.failure.map(|failure| failure_code(&failure).into()),
-            waits_for: refund.tagged.hold.map(Into::into),
-            withdrawn: refund
-                .tagged
-                .withdrawal
-                .map(|it| WithdrawalView { amount_minor: it.amount_minor, reason: it.reason }),
-            unpaid: refund.tagged.unpaid.is_some(),
-            undoes_import: refund.tagged.undoes_import.is_some(),
-            order_version: refund.order_version,
-            created_at: rfc3339(refund.created_ms),
-        }
+pub fn refund_view((id, refund): (RefundId, OrderRefund)) -> RefundView {
+    let line = |&RefundLine { ticket, amount_minor, .. }: &RefundLine| RefundLineView {
+        ticket_id: ticket,
+        amount: Price::new(amount_minor, refund.currency),
+        amount_minor,
+    };
+    RefundView {
+        id,
+        version: refund.version,
+        status: refund.status.into(),
+        reason: refund.reason.into(),
+        channel: refund.channel.into(),
+        amount: Price::new(refund.amount_minor(), refund.currency),
+        amount_minor: refund.amount_minor(),
+        tickets: refund.lines.iter().map(line).collect(),
+        failure: refund.failure.map(|failure| failure_code(&failure).into()),
+        waits_for: refund.tagged.hold.map(Into::into),
+        withdrawn: refund
+            .tagged
+            .withdrawal
+            .map(|it| WithdrawalView { amount_minor: it.amount_minor, reason: it.reason }),
+        unpaid: refund.tagged.unpaid.is_some(),
+        undoes_import: refund.tagged.undoes_import.is_some(),
+        order_version: refund.order_version,
+        created_at: rfc3339(refund.created_ms),
     }
 }
 
@@ -51,12 +49,10 @@ fn is_shown(refund: &OrderRefund) -> bool {
         || !(is_providers && RefundReason::from(refund.reason) == RefundReason::Provider)
 }
 
-impl TicketRefund {
-    pub fn of(order: &Order, ticket: TicketId) -> Option<TicketRefund> {
-        match (order.refunds.returned.contains(&ticket), order.refunds.refunding.contains(&ticket)) {
-            (true, _) => Some(TicketRefund::Returned),
-            (false, is_refunding) => is_refunding.then_some(TicketRefund::InProgress),
-        }
+pub fn ticket_refund(order: &Order, ticket: TicketId) -> Option<TicketRefund> {
+    match (order.refunds.returned.contains(&ticket), order.refunds.refunding.contains(&ticket)) {
+        (true, _) => Some(TicketRefund::Returned),
+        (false, is_refunding) => is_refunding.then_some(TicketRefund::InProgress),
     }
 }
 
@@ -78,7 +74,7 @@ impl MoneyBack {
         let tickets = order.lines.iter().map(|line| line.ticket);
         let refunds = query::refunds_of_order(state, id, order)?.into_iter().filter(|(_, refund)| is_shown(refund));
         Ok(Some(MoneyBack {
-            refunds: refunds.map(RefundView::new).collect(),
+            refunds: refunds.map(refund_view).collect(),
             refundable_minor: tickets.zip(query::refundable_lines(state, id, order)?).collect(),
         }))
     }

@@ -6,21 +6,22 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
-use holdfast_ledger::entities::{Order, Permission, RefundCause, RefundStatus, SaleRefund};
+use holdfast_ledger::entities::{Order, Permission, RefundStatus, SaleRefund};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page, SaleRecord};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::days::DaysView;
+use holdfast_model::line_category::LineCategory;
+use holdfast_model::sales::{RefundView, SaleView};
+use holdfast_model::seat::SeatView;
 
+use super::line_category::read_line_category;
 use crate::app::{App, Ledger};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, acting};
-use crate::model::days::DaysView;
-use crate::model::line_category::LineCategory;
-use crate::model::sales::{CauseView, RefundView, SaleView};
-use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
 use crate::routes::takings;
 use crate::wire::error::ApiError;
@@ -29,13 +30,9 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default().route(routes!(list), Need::Read, Load::Exempt).errors(&["sales_not_recorded"])
 }
 
-holdfast_events::same_variants!(RefundCause => CauseView: Refund, Chargeback, NotCaptured, Reversal, Resale, Overpayment);
-
-impl RefundView {
-    fn new(refund: &SaleRefund, currency: Currency) -> RefundView {
-        let amount = Price::new(refund.amount_minor.unsigned_abs(), currency);
-        RefundView { amount, cause: refund.cause.into(), refunded_at: rfc3339(refund.refunded_ms) }
-    }
+fn sale_refund_view(refund: &SaleRefund, currency: Currency) -> RefundView {
+    let amount = Price::new(refund.amount_minor.unsigned_abs(), currency);
+    RefundView { amount, cause: refund.cause.into(), refunded_at: rfc3339(refund.refunded_ms) }
 }
 
 /// A sale, with the state of its order.
@@ -64,7 +61,7 @@ impl StatementLine {
             refunded: amount(order.refunded_minor),
             ticket_refunded: amount(sale.refunded_minor),
             earned: Some(Price::new(sale.price_minor - sale.refunded_minor, sale.currency)),
-            refunds: refunds.iter().map(|refund| RefundView::new(refund, sale.currency)).collect(),
+            refunds: refunds.iter().map(|refund| sale_refund_view(refund, sale.currency)).collect(),
             charged_back: self.is_charged_back,
             returned: order.refunds.returned.contains(&self.record.ticket),
             open_refund: self.open_refund.map(Into::into),
@@ -110,7 +107,7 @@ fn statement(
         let Some(order) = query::order(state, record.order)? else { continue };
         let ticket = query::ticket(state, record.ticket)?;
         let category =
-            ticket.as_ref().map(|ticket| LineCategory::read(state, &order, record.ticket, ticket)).transpose()?;
+            ticket.as_ref().map(|ticket| read_line_category(state, &order, record.ticket, ticket)).transpose()?;
         let show = record.sale.show.map_or(Ok(None), |show| query::show(state, show))?;
         rows.push(StatementLine {
             admits: ticket.as_ref().map(DaysView::of).unwrap_or_default(),

@@ -14,6 +14,7 @@ use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page, TakingsRow};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::takings::{RefundSumView, RefundSumsView, ShowMoneyView, TakingsView};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
@@ -25,7 +26,6 @@ use crate::extract::paging::Paging;
 use crate::extract::roles::OperatorReader;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery, acting};
-use crate::model::takings::{RefundSumView, RefundSumsView, ShowMoneyView, TakingsView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -52,24 +52,22 @@ pub fn routes() -> ApiRoutes {
         .errors(&["sales_not_recorded"])
 }
 
-impl TakingsView {
-    fn new(&TakingsRow { from_ms, currency, takings, resales, .. }: &TakingsRow) -> TakingsView {
-        let price = |minor: i128| u64::try_from(minor).ok().map(|minor| Price::new(minor, currency));
-        let bounded = |minor: i128| minor.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
-        TakingsView {
-            from: (from_ms > 0).then(|| rfc3339(from_ms)),
-            currency,
-            sales: takings.sales,
-            sales_refunded: takings.sales_refunded,
-            sold: Price::new(takings.sold_minor, currency),
-            sold_minor: takings.sold_minor,
-            refunded: price(takings.returned_minor()),
-            refunded_minor: bounded(takings.returned_minor()),
-            earned: price(takings.earned_minor()),
-            earned_minor: bounded(takings.earned_minor()),
-            sales_replaced: resales.replaced,
-            resale_refunded_minor: resales.refunded_minor,
-        }
+fn takings_view(&TakingsRow { from_ms, currency, takings, resales, .. }: &TakingsRow) -> TakingsView {
+    let price = |minor: i128| u64::try_from(minor).ok().map(|minor| Price::new(minor, currency));
+    let bounded = |minor: i128| minor.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
+    TakingsView {
+        from: (from_ms > 0).then(|| rfc3339(from_ms)),
+        currency,
+        sales: takings.sales,
+        sales_refunded: takings.sales_refunded,
+        sold: Price::new(takings.sold_minor, currency),
+        sold_minor: takings.sold_minor,
+        refunded: price(takings.returned_minor()),
+        refunded_minor: bounded(takings.returned_minor()),
+        earned: price(takings.earned_minor()),
+        earned_minor: bounded(takings.earned_minor()),
+        sales_replaced: resales.replaced,
+        resale_refunded_minor: resales.refunded_minor,
     }
 }
 
@@ -89,14 +87,14 @@ struct ShowTakingsView<'a> {
     takings: TakingsView,
 }
 
-impl RefundSumsView {
-    fn new((currency, sums): (Currency, RefundSums)) -> RefundSumsView {
-        let [owed, pending, done, failed] =
-            [sums.owed, sums.pending, sums.done, sums.failed].map(|RefundSum { refunds, amount_minor }| {
-                RefundSumView { refunds, amount: Price::new(amount_minor, currency), amount_minor }
-            });
-        RefundSumsView { currency, owed, pending, done, failed }
-    }
+fn refund_sums_view((currency, sums): (Currency, RefundSums)) -> RefundSumsView {
+    let [owed, pending, done, failed] =
+        [sums.owed, sums.pending, sums.done, sums.failed].map(|RefundSum { refunds, amount_minor }| RefundSumView {
+            refunds,
+            amount: Price::new(amount_minor, currency),
+            amount_minor,
+        });
+    RefundSumsView { currency, owed, pending, done, failed }
 }
 
 /// Runs a query, unless the ledger has not recorded its earlier sales yet.
@@ -125,7 +123,7 @@ pub fn not_recorded() -> ApiError {
 async fn totals(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
     let seller = acting::workplace(&app, &caller, Permission::Sales, freshness).await?;
     let seen = app.read(freshness, |state| recorded(state, || query::takings_of_seller(state, seller))).await?;
-    Ok(json(StatusCode::OK, &required(&seen)?.iter().map(TakingsView::new).collect::<Vec<_>>(), seen.index))
+    Ok(json(StatusCode::OK, &required(&seen)?.iter().map(takings_view).collect::<Vec<_>>(), seen.index))
 }
 
 /// `GET /api/sales/shows`: returns the caller's totals for each show, the newest show first.
@@ -157,7 +155,7 @@ fn show_takings((row, show): &(TakingsRow, Option<Show>)) -> ShowTakingsView<'_>
         event_name: details.map(|details| details.name.as_str()),
         starts_at: details.map(|details| rfc3339(details.starts_ms)),
         time_zone: details.and_then(|details| details.zone.as_deref()),
-        takings: TakingsView::new(row),
+        takings: takings_view(row),
     }
 }
 
@@ -175,7 +173,7 @@ async fn by_day(State(app): State<App>, caller: Caller, listing: Paging) -> Resu
         recorded(state, || query::takings_by_day(state, seller, after, limit))
     };
     let seen = listing.read(&app, read).await?;
-    Ok(listing.respond_with_page(required(&seen)?, seen.index, TakingsView::new))
+    Ok(listing.respond_with_page(required(&seen)?, seen.index, takings_view))
 }
 
 /// `GET /api/shows/:id/takings`: returns the caller's totals in a show, and for its organiser the refunds by status.
@@ -197,9 +195,9 @@ async fn of_show(
     let read = |state: &Ledger| {
         recorded(state, || {
             let Some(show) = super::shows::visible(state, id, Some(&caller))? else { return Ok(None) };
-            let totals = query::takings_of_show(state, seller, id)?.iter().map(TakingsView::new).collect();
+            let totals = query::takings_of_show(state, seller, id)?.iter().map(takings_view).collect();
             let sums = if show.organiser == Some(seller) { query::refund_sums(state, id)? } else { Vec::new() };
-            Ok(Some(ShowMoneyView { totals, refunds: sums.into_iter().map(RefundSumsView::new).collect() }))
+            Ok(Some(ShowMoneyView { totals, refunds: sums.into_iter().map(refund_sums_view).collect() }))
         })
     };
     let seen = app.read(freshness, read).await?;
@@ -231,7 +229,7 @@ async fn by_hour(
     };
     let seen = listing.read(&app, read).await?;
     let page = required(&seen)?.as_ref().ok_or_else(|| ApiError::not_found("show_not_found").log_index(seen.index))?;
-    Ok(listing.respond_with_page(page, seen.index, TakingsView::new))
+    Ok(listing.respond_with_page(page, seen.index, takings_view))
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -275,7 +273,7 @@ async fn of_shop(
         }
         after = page.next;
         if after.is_none() {
-            return Ok(json(StatusCode::OK, &sums.values().map(TakingsView::new).collect::<Vec<_>>(), seen.index));
+            return Ok(json(StatusCode::OK, &sums.values().map(takings_view).collect::<Vec<_>>(), seen.index));
         }
     }
 }

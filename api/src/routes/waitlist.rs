@@ -13,6 +13,8 @@ use holdfast_ledger::entities::Ticket;
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::query::{self, Position};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::seat::SeatView;
+use holdfast_model::statuses;
 use http::{HeaderMap, StatusCode};
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -22,12 +24,10 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, idempotency};
-use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
-use crate::wire::statuses;
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()

@@ -5,6 +5,7 @@ use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query;
+use holdfast_model::tickets::{TicketView, Watching};
 use http::{HeaderMap, StatusCode};
 
 use crate::app::{App, Ledger};
@@ -12,7 +13,6 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, ReadQuery, idempotency};
-use crate::model::tickets::{TicketView, Watching};
 use crate::routes::tickets::Views;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;

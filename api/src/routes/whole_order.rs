@@ -7,10 +7,19 @@ use holdfast_ledger::entities::{CancelReason, Order, OrderStatus, Payment, Payme
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::bank_transfers::{BankOfferView, PaymentRequestView};
+use holdfast_model::bookings::ReceiptView;
+use holdfast_model::questions::AnswerView;
+use holdfast_model::tickets::ChangeView;
+use holdfast_model::whole_order::{OrderEmail, WholeOrder};
 use http::StatusCode;
 
+use super::bank_view::read_payment_request;
 use super::order_details::OrderDetails;
+use super::order_email::read_order_email;
 use super::orders::owned;
+use super::orders::view::order_view;
+use super::payments::{payers_payment_view, payment_view};
 use super::shows::Detailed;
 use super::signed_ticket::HeldOrder;
 use super::{answers, history, payments, receipts};
@@ -19,13 +28,6 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};
-use crate::model::bank_transfers::{BankOfferView, PaymentRequestView};
-use crate::model::bookings::ReceiptView;
-use crate::model::orders::OrderView;
-use crate::model::payments::PaymentView;
-use crate::model::questions::AnswerView;
-use crate::model::tickets::ChangeView;
-use crate::model::whole_order::{OrderEmail, WholeOrder};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -58,10 +60,10 @@ async fn whole_order(
     let (parts, order) = seen.value.unzip();
     let (order, parts) = (owned(order, &caller, seen.index)?, parts.expect("an owned order has been read"));
     let whole = WholeOrder {
-        order: OrderView::new(id, &order, seen.time, seen.extensions_max).with(&parts.details),
+        order: order_view(id, &order, seen.time, seen.extensions_max, &parts.details),
         show: parts.show.as_ref().map(|show| show.view(None)),
-        payment: parts.payment.as_ref().map(|(id, it)| PaymentView::for_payer(*id, it, &order, parts.attempts_left)),
-        late_payments: parts.late_payments.iter().map(|(id, it)| PaymentView::new(*id, it, &order)).collect(),
+        payment: parts.payment.as_ref().map(|(id, it)| payers_payment_view(*id, it, &order, parts.attempts_left)),
+        late_payments: parts.late_payments.iter().map(|(id, it)| payment_view(*id, it, &order)).collect(),
         awaits_lost_payment: parts.awaits_lost_payment,
         tickets: parts.held.iter().flat_map(|held| held.views(&app, false)).collect(),
         history: parts.history,
@@ -106,7 +108,7 @@ impl Parts {
         let show = details.only_show().map_or(Ok(None), |show| Detailed::read(app, state, show, Some(caller)))?;
         Ok(Parts {
             bank_offer: show.as_ref().map_or(Ok(None), |show| show.bank_offer(state, order))?,
-            payment_request: PaymentRequestView::read(state, id, order)?,
+            payment_request: read_payment_request(state, id, order)?,
             show,
             details,
             pending_order: pending_order(state, order)?.filter(|_| !caller.is_by_link()),
@@ -120,7 +122,7 @@ impl Parts {
             held: held.map(|held| HeldOrder::read(state, held)).transpose()?,
             history: query::order_history(state, id, order)?.iter().map(history::view).collect(),
             receipts: receipts::visible(state, id, caller)?,
-            email: OrderEmail::read(state, caller, id)?,
+            email: read_order_email(state, caller, id)?,
             methods: query::methods_of_order(state, order)?,
             answers: answers::views(state, (id, order), Some(order.user), app.time_of(state).now_ms)?,
         })

@@ -7,6 +7,7 @@ use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::{OrderId, RequestId, TicketId, UserId, WebhookId};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::query;
+use holdfast_model::orders::OrderView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -17,8 +18,8 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery, precondition};
-use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
+use crate::routes::orders::view::order_view;
 use crate::routes::users::{Reach, Subject, guest_link, mailed_link};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, path_id, request};
@@ -40,7 +41,7 @@ pub async fn order(
     let seen = app.read(freshness, |state| query::order(state, id)).await?;
     let order = seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
     let details = OrderDetails::of(&app, &[(id, &order)]).await;
-    let view = OrderView::new(id, &order, seen.time, seen.extensions_max).with(&details);
+    let view = order_view(id, &order, seen.time, seen.extensions_max, &details);
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 

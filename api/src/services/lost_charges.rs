@@ -9,6 +9,7 @@ use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
+use holdfast_model::choices;
 use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -18,7 +19,6 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PageQuery, PathText, QueryOf, precondition};
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 

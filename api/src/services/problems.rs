@@ -4,6 +4,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Service;
 use holdfast_ledger::query;
+use holdfast_model::operator::go_live::ProviderWebhooksView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -11,11 +12,10 @@ use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::app::observations::Dependency;
+use crate::cluster_views::members::ProblemView;
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::roles::ServiceCaller;
-use crate::model::operator::cluster::ProblemView;
-use crate::model::operator::go_live::ProviderWebhooksView;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 

@@ -1,12 +1,9 @@
 //! The wire format of the API: headers, errors and the encoding of values. It does not depend on the application.
 
 pub mod cards;
-pub mod choices;
 pub mod colour;
 pub mod cookies;
 pub mod error;
 pub mod fields;
 pub mod headers;
-pub mod import_proof;
 pub mod shapes;
-pub mod statuses;

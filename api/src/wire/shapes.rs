@@ -2,12 +2,12 @@
 #![expect(dead_code, reason = "fields of shapes that are described and never made")]
 
 pub use holdfast_events::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use holdfast_model::imports::{ImportDoubt, ImportProof};
 use utoipa::openapi::schema::{ObjectBuilder, SchemaFormat, Type};
 use utoipa::openapi::{KnownFormat, RefOr, Schema};
 use utoipa::{IntoParams, PartialSchema, ToSchema};
 
 use crate::wire::error::FieldError;
-use crate::wire::import_proof::{ImportDoubt, ImportProof};
 
 /// The bytes of a file.
 pub struct File;

@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use axum::Router;
 use clap::Args;
-use holdfast_api::model::operator::go_live::ProviderWebhooksView;
 use holdfast_api::server;
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Actor, Service, Submitted};
 use holdfast_ledger::query;
+use holdfast_model::operator::go_live::ProviderWebhooksView;
 use holdfast_raft::node::{Consistency, Node};
 use holdfast_services::client::{OverHttp, Signed, Timeouts};
 use holdfast_services::health::Readiness;

@@ -57,6 +57,7 @@ const ABSENCES: &[Absence] = &[
             "events/src",
             "services/src",
             "api/src",
+            "api/model/src",
             "web/src",
             "cli/src",
             "sim/src",
@@ -72,6 +73,7 @@ const ABSENCES: &[Absence] = &[
             "events/src",
             "services/src",
             "api/src",
+            "api/model/src",
             "web/src",
             "cli/src",
             "sim/src",
@@ -87,6 +89,7 @@ const ABSENCES: &[Absence] = &[
             "events/src",
             "services/src",
             "api/src",
+            "api/model/src",
             "web/src",
             "cli/src",
             "sim/src",
@@ -114,6 +117,7 @@ const ABSENCES: &[Absence] = &[
             "events/src",
             "services/src",
             "api/src",
+            "api/model/src",
             "web/src",
             "cli/src",
             "sim/src",
@@ -134,7 +138,16 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "outside the ledger, the only test of the cluster's version is `is_raised`",
-        directories: &["raft/src", "events/relay/src", "events/src", "services/src", "api/src", "web/src", "cli/src"],
+        directories: &[
+            "raft/src",
+            "events/relay/src",
+            "events/src",
+            "services/src",
+            "api/src",
+            "api/model/src",
+            "web/src",
+            "cli/src",
+        ],
         words: &["Feature"],
         except: &[],
     },
@@ -154,7 +167,7 @@ const CIRCLE_FILES_MAX: usize = 7;
 /// The directories and files of `api/src` from the bottom up. Each imports only from those before it.
 const API_FLOORS: &[&str] = &[
     "wire",
-    "model",
+    "cluster_views",
     "app",
     "extract",
     "routes",
@@ -430,4 +443,12 @@ fn fields_of_commands_that_are_named_like_secrets_hide_themselves() {
     let is_plain = |kind: &str| !kind.contains("Secret") && (kind.contains("String") || kind.contains("u8"));
     let plain: Vec<_> = secrets.iter().filter(|(_, kind)| is_plain(kind)).collect();
     assert!(secrets.len() > 15 && plain.is_empty(), "these need the type `Secret`: {plain:?}");
+}
+
+/// The services use the model, and run without a node.
+#[test]
+fn the_model_needs_no_server() {
+    let tree = cargo_tree("-p holdfast-model --edges normal");
+    let has = |name: &str| tree.lines().any(|line| line.split(' ').next() == Some(name));
+    assert!(has("holdfast-ledger") && !["holdfast-raft", "axum", "rocksdb"].into_iter().any(has), "{tree}");
 }

@@ -4,8 +4,8 @@
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
-use holdfast_api::model::users::{AccountView, KeyView, SessionView};
 use holdfast_language::t;
+use holdfast_model::users::{AccountView, KeyView, SessionView};
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -42,7 +42,7 @@ trait KeyExt {
 
 impl KeyExt for Key {
     fn is_pinned(&self) -> bool {
-        self.api_version == Some(holdfast_api::model::users::VersionName::V0_3)
+        self.api_version == Some(holdfast_model::users::VersionName::V0_3)
     }
 
     fn allows(&self) -> String {

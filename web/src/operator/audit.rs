@@ -2,8 +2,8 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::audit::AuditView;
 use holdfast_events::order_number::order_number;
+use holdfast_model::operator::audit::AuditView;
 use http::Uri;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS};

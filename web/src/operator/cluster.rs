@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::cluster::{ClusterView, MemberView, SpareView};
+use holdfast_api::cluster_views::members::{ClusterView, MemberView, SpareView};
 use http::Uri;
 
 use super::desk::OperatorLayout;

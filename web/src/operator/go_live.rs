@@ -2,8 +2,8 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::go_live::{GoLiveView, ProviderWebhooksView};
-use holdfast_api::model::organisers::SellersName;
+use holdfast_model::operator::go_live::{GoLiveView, ProviderWebhooksView};
+use holdfast_model::organisers::SellersName;
 use http::Uri;
 use serde_json::json;
 

@@ -2,8 +2,8 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::audit::ChecksView;
-use holdfast_api::model::operator::events::{EventsView, OutboxView, RelayView};
+use holdfast_api::cluster_views::events::{EventsView, OutboxView, RelayView};
+use holdfast_model::operator::audit::ChecksView;
 use http::Uri;
 use serde_json::json;
 

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::cluster::{ProblemView, SpareView};
-use holdfast_api::model::payouts::{BalanceView, PayoutAccountStatus};
+use holdfast_api::cluster_views::members::{ProblemView, SpareView};
+use holdfast_model::payouts::{BalanceView, PayoutAccountStatus};
 use http::Uri;
 use serde::Deserialize;
 use serde::de::IgnoredAny;

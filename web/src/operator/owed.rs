@@ -1,6 +1,6 @@
 //! What buyers are still owed, and the shows whose cancellation a restore has undone. The page of payments lists both.
 
-use holdfast_api::model::refunds::{OwedRefund, SuspendedShow};
+use holdfast_model::refunds::{OwedRefund, SuspendedShow};
 
 use super::desk::ROWS;
 use crate::client::api::Api;

@@ -2,8 +2,8 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::payments::PaymentMethodsView;
 use holdfast_ledger::entities::PaymentMethod;
+use holdfast_model::payments::PaymentMethodsView;
 use http::Uri;
 use serde_json::{Value, json};
 

@@ -2,9 +2,9 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutPolicyView, PayoutView};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::OWN_SELLERS_MAX;
+use holdfast_model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutPolicyView, PayoutView};
 use http::Uri;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::rooms::{CeilingView, SourceName};
+use holdfast_model::operator::rooms::{CeilingView, SourceName};
 use http::Uri;
 use serde_json::json;
 

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::go_live::SellerAccountView;
+use holdfast_model::operator::go_live::SellerAccountView;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};
 

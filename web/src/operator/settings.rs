@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::settings::ShopSettingsView;
+use holdfast_model::operator::settings::ShopSettingsView;
 use http::Uri;
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
-use holdfast_api::model::payouts::StatementRowView;
 use holdfast_events::wire::time::{parse_rfc3339, rfc3339};
+use holdfast_model::payouts::StatementRowView;
 use http::Uri;
 use serde::Deserialize;
 

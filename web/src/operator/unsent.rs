@@ -1,6 +1,6 @@
 //! Sold tickets that their sellers have not sent, and about which an operator decides.
 
-use holdfast_api::model::deliveries::DeliveriesView;
+use holdfast_model::deliveries::DeliveriesView;
 
 use crate::client::api::Api;
 use crate::client::error::PageError;

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::operator::accounts::AccountView;
+use holdfast_model::operator::accounts::AccountView;
 use http::Uri;
 use serde_json::json;
 

@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::operator::webhooks::{LastAnswer, WebhookView};
 use holdfast_events::wire::time::rfc3339;
+use holdfast_model::operator::webhooks::{LastAnswer, WebhookView};
 use http::{StatusCode, Uri};
 use serde_json::json;
 

@@ -3,12 +3,12 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
-use holdfast_api::model::bookings::{BookingKindView, BookingTotalView, BookingView, MethodView};
 use holdfast_events::wire::name;
 use holdfast_events::wire::time::{parse_rfc3339, rfc3339};
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::guard_formula;
 use holdfast_ledger::entities::TaxRate;
+use holdfast_model::bookings::{BookingKindView, BookingTotalView, BookingView, MethodView};
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 

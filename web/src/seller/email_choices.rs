@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::users::ChoicesView;
+use holdfast_model::users::ChoicesView;
 use http::Uri;
 use serde_json::json;
 

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::payouts::{
+use holdfast_model::payouts::{
     BalanceView, PayoutAccountStatus, PayoutAccountView, PayoutLinkView, PayoutTermsView, StatementRowView,
 };
 use http::Uri;

@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::operator::webhooks::WebhookView;
+use holdfast_model::operator::webhooks::WebhookView;
 use http::StatusCode;
 use serde_json::json;
 

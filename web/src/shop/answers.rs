@@ -3,9 +3,9 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::bookings::{MethodView, ReceiptView};
-use holdfast_api::model::questions::KindName;
 use holdfast_language::t;
+use holdfast_model::bookings::{MethodView, ReceiptView};
+use holdfast_model::questions::KindName;
 use http::Uri;
 
 use super::questions::{Field, Sent, fields};

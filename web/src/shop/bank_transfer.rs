@@ -2,8 +2,8 @@
 
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::bank_transfers::{BankObstacleName, PaymentRequestView};
 use holdfast_language::{Message, message, t};
+use holdfast_model::bank_transfers::{BankObstacleName, PaymentRequestView};
 use serde_json::json;
 
 use super::buyer_name;

@@ -24,7 +24,7 @@ pub struct Checkout {
     pub items: Vec<Item>,
     pub sold_by: Message,
     /// The profile of the show's organiser.
-    pub profile: Option<holdfast_api::model::organisers::SellerView>,
+    pub profile: Option<holdfast_model::organisers::SellerView>,
     pub is_cancelled: bool,
     pub asks_name: bool,
     pub takes_code: bool,

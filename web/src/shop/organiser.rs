@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
-use holdfast_api::model::organisers::SellerView;
+use holdfast_model::organisers::SellerView;
 use http::Uri;
 use serde::Deserialize;
 

@@ -1,9 +1,9 @@
 //! The fields of a show's questions, in the checkout and on the page that changes the answers.
 
-use holdfast_api::model::questions::{AnswerValue, AnswerView, KindName};
 use holdfast_language::t;
 use holdfast_ledger::entities::BUYER_NAME_ID;
 use holdfast_ledger::limits::{ANSWER_CHARS_MAX, BUYER_NAME_CHARS_MAX};
+use holdfast_model::questions::{AnswerValue, AnswerView, KindName};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

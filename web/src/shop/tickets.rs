@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
-use holdfast_api::model::tickets::Watching;
 use holdfast_language::t;
+use holdfast_model::tickets::Watching;
 use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};

@@ -28,7 +28,7 @@ pub struct Brand {
     #[serde(rename = "legalNoticeUrl")]
     pub legal_notice_url: Option<String>,
     #[serde(default)]
-    pub sellers: holdfast_api::model::organisers::SellersName,
+    pub sellers: holdfast_model::organisers::SellersName,
 }
 
 #[derive(Clone, Deserialize)]

@@ -1,10 +1,10 @@
 //! The tickets that a visitor holds, grouped by show.
 
-use holdfast_api::model::held::HeldView;
-use holdfast_api::model::shows::PicturePaths;
 use holdfast_intake::display;
 use holdfast_ledger::id::Id;
 use holdfast_ledger::show_times::RUNNING_MS;
+use holdfast_model::held::HeldView;
+use holdfast_model::shows::PicturePaths;
 use holdfast_printing::{Code, CodeTooLong};
 use serde::Deserialize;
 

@@ -120,7 +120,7 @@ impl fmt::Display for Count {
 }
 
 /// Formats an amount of a balance, which may be negative.
-pub fn signed(amount: &holdfast_api::model::payouts::SignedAmount, currency: &Currency) -> String {
+pub fn signed(amount: &holdfast_model::payouts::SignedAmount, currency: &Currency) -> String {
     format!("{}{}", if amount.is_negative { "−" } else { "" }, amount.size.shown(currency.code()))
 }
 

@@ -1,8 +1,8 @@
 //! What a visitor may do for an organiser, so that pages offer only that. The API decides each request again.
 
-use holdfast_api::model::organisers::{MembershipView, SellersName};
 use holdfast_ledger::entities::{Permission, StaffRole};
 use holdfast_ledger::id::UserId;
+use holdfast_model::organisers::{MembershipView, SellersName};
 
 use super::chrome::Chrome;
 use super::visit::{Viewer, Visit};

@@ -11,11 +11,11 @@ use futures_util::future::join;
 use holdfast_events::broker::{BrokerError, PullSettings, StartAt};
 use holdfast_events::dead;
 use holdfast_ledger::id::WebhookId;
+use holdfast_model::operator::webhooks::LastAnswer;
 use holdfast_relay::overview::{Following, Overview};
 use tokio::time::timeout;
 
 use crate::app::App;
-use crate::model::operator::webhooks::LastAnswer;
 
 /// The stream with the responses. Its messages are objects with a response for each webhook's id.
 const RESPONSES_STREAM: &str = "WEBHOOK_ANSWERS";

@@ -18,6 +18,7 @@ use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::secret::Secret;
 use holdfast_ledger::storage::codec;
+use holdfast_model::operator::webhooks::WebhookView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -30,7 +31,6 @@ use crate::extract::change::change_schema;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency, precondition};
-use crate::model::operator::webhooks::WebhookView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
@@ -39,30 +39,28 @@ use crate::wire::shapes::{IdempotencyParam, IfMatchParam, Problem};
 /// The size of a new secret, in bytes.
 const SECRET_BYTES: usize = 32;
 
-impl<'a> WebhookView<'a> {
-    fn new(id: WebhookId, webhook: &'a Webhook, now_ms: u64) -> WebhookView<'a> {
-        let former = webhook.previous.as_ref().filter(|former| now_ms < former.until_ms);
-        WebhookView {
-            id,
-            url: masking::masked(&webhook.url),
-            organiser_id: webhook.organiser,
-            event_types: webhook.event_types.iter().map(|event| event.name().into()).collect(),
-            secret: None,
-            created_at: rfc3339(webhook.created_ms),
-            updated_at: rfc3339(webhook.updated_ms),
-            disabled_at: webhook.disabled.as_ref().map(|disabled| rfc3339(disabled.at_ms)),
-            disabled_reason: webhook.disabled.as_ref().map(|disabled| disabled.reason.as_str()).map(Cow::from),
-            former_secret_until: former.map(|former| rfc3339(former.until_ms)),
-            last_answer: None,
-            waiting: None,
-            missed: None,
-        }
+fn webhook_view<'a>(id: WebhookId, webhook: &'a Webhook, now_ms: u64) -> WebhookView<'a> {
+    let former = webhook.previous.as_ref().filter(|former| now_ms < former.until_ms);
+    WebhookView {
+        id,
+        url: masking::masked(&webhook.url),
+        organiser_id: webhook.organiser,
+        event_types: webhook.event_types.iter().map(|event| event.name().into()).collect(),
+        secret: None,
+        created_at: rfc3339(webhook.created_ms),
+        updated_at: rfc3339(webhook.updated_ms),
+        disabled_at: webhook.disabled.as_ref().map(|disabled| rfc3339(disabled.at_ms)),
+        disabled_reason: webhook.disabled.as_ref().map(|disabled| disabled.reason.as_str()).map(Cow::from),
+        former_secret_until: former.map(|former| rfc3339(former.until_ms)),
+        last_answer: None,
+        waiting: None,
+        missed: None,
     }
+}
 
-    fn with(self, delivery: Delivery) -> WebhookView<'a> {
-        let Delivery { last_answer, waiting, missed } = delivery;
-        WebhookView { last_answer, waiting, missed, ..self }
-    }
+fn with_delivery<'a>(view: WebhookView<'a>, delivery: Delivery) -> WebhookView<'a> {
+    let Delivery { last_answer, waiting, missed } = delivery;
+    WebhookView { last_answer, waiting, missed, ..view }
 }
 
 /// The fields of a new or updated webhook.
@@ -77,7 +75,7 @@ struct WebhookBody<'a> {
     /// Event types such as `order:completed`. Without any, all events are delivered. An organiser can choose only those
     /// of tickets, orders, refunds, shows and categories.
     #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<crate::wire::choices::EventTypeName>>)]
+    #[schema(value_type = Option<Vec<holdfast_model::choices::EventTypeName>>)]
     event_types: Raw<'a>,
     /// Rotates the secret. For a day, deliveries are signed with both the old and the new one.
     #[serde(default)]
@@ -145,8 +143,8 @@ pub async fn list(State(app): State<App>, _: OperatorReader) -> Result<Response,
     let seen = app.read(Consistency::Linearizable, query::webhooks).await?;
     let deliveries = Deliveries::read(&app).await;
     let views = seen.value.iter().map(|(id, webhook)| {
-        let view = WebhookView::new(*id, webhook, seen.now_ms);
-        view.with(deliveries.of(*id))
+        let view = webhook_view(*id, webhook, seen.now_ms);
+        with_delivery(view, deliveries.of(*id))
     });
     Ok(json(StatusCode::OK, &views.collect::<Vec<_>>(), seen.index))
 }
@@ -200,7 +198,7 @@ async fn add(
         // It is not read back: if that failed, the secret would be lost.
         false => Webhook { url, secret: secret.0, event_types, created_ms, updated_ms, disabled, previous, organiser },
     };
-    let view = WebhookView { secret: Some(Cow::from(&webhook.secret)), ..WebhookView::new(id, &webhook, done.now_ms) };
+    let view = WebhookView { secret: Some(Cow::from(&webhook.secret)), ..webhook_view(id, &webhook, done.now_ms) };
     Ok(marked(json(StatusCode::CREATED, &view, done.index), done.replayed))
 }
 
@@ -250,7 +248,7 @@ async fn apply(
         }
         seen => row(seen?.value, edit.webhook)?,
     };
-    let view = WebhookView::new(edit.webhook, &webhook, done.now_ms);
+    let view = webhook_view(edit.webhook, &webhook, done.now_ms);
     Ok(json(StatusCode::OK, &WebhookView { secret: edit.secret.as_deref().map(Cow::from), ..view }, done.index))
 }
 
@@ -280,7 +278,7 @@ pub async fn enable(
     let done = idempotency::once(&app, &caller, &headers, Command::EnableWebhook { webhook: id }).await??;
     let seen = app.read_own(done.index, query::webhooks).await?;
     let webhook = row(seen.value, id)?;
-    Ok(marked(json(StatusCode::OK, &WebhookView::new(id, &webhook, seen.now_ms), seen.index), done.replayed))
+    Ok(marked(json(StatusCode::OK, &webhook_view(id, &webhook, seen.now_ms), seen.index), done.replayed))
 }
 
 /// The number of events that are redelivered.

@@ -6,17 +6,17 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Permission, Webhook};
 use holdfast_ledger::id::{UserId, WebhookId};
 use holdfast_ledger::query;
+use holdfast_model::operator::webhooks::WebhookView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 
 use super::deliveries::Deliveries;
-use super::{WebhookBody, WebhookChange, apply, read_edit, row};
+use super::{WebhookBody, WebhookChange, apply, read_edit, row, webhook_view, with_delivery};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
-use crate::model::operator::webhooks::WebhookView;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
@@ -62,7 +62,7 @@ async fn list_own(State(app): State<App>, caller: Caller) -> Result<Response, Ap
     let webhooks = &seen.value.webhooks;
     let deliveries = if webhooks.is_empty() { Deliveries::default() } else { Deliveries::read(&app).await };
     let views =
-        webhooks.iter().map(|(id, webhook)| WebhookView::new(*id, webhook, seen.now_ms).with(deliveries.of(*id)));
+        webhooks.iter().map(|(id, webhook)| with_delivery(webhook_view(*id, webhook, seen.now_ms), deliveries.of(*id)));
     Ok(json(StatusCode::OK, &views.collect::<Vec<_>>(), seen.index))
 }
 

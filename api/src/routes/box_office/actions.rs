@@ -4,6 +4,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Claims, Command, MoneyAction};
 use holdfast_ledger::id::{OrderId, ShowId};
+use holdfast_model::orders::OrderView;
 use http::{HeaderMap, StatusCode};
 
 use super::view::{Reader, respond_to_command};
@@ -12,7 +13,6 @@ use crate::extract::body::JsonBody;
 use crate::extract::no_body::OptionalBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathTexts, address_quota, idempotency};
-use crate::model::orders::OrderView;
 use crate::routes::expected::ActionBody;
 use crate::routes::refund_part::RefundBody;
 use crate::routes::refund_requests::{ReasonBody, ticket_ids};

@@ -12,6 +12,8 @@ use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::limits::ANSWERS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::bank_transfers::PaymentRequestView;
+use holdfast_model::orders::OrderView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -31,9 +33,8 @@ use crate::extract::session::Caller;
 use crate::extract::{
     Fresh, Limited, PageQuery, PathText, PathTexts, QueryOf, ReadQuery, acting, address_quota, idempotency,
 };
-use crate::model::bank_transfers::PaymentRequestView;
-use crate::model::orders::OrderView;
 use crate::routes::answers::{AnswerBody, read_answers};
+use crate::routes::bank_view::read_payment_request;
 use crate::routes::door::entry_window::zone_of;
 use crate::routes::door::named_order;
 use crate::routes::expected::{ExpectedBody, read_expected};
@@ -125,7 +126,7 @@ async fn respond_with_request(
             return Ok(Err(error));
         }
         let none = || ApiError::conflict("no_payment_request", "The order does not wait for a bank transfer");
-        Ok(PaymentRequestView::read(state, id, &order)?.ok_or_else(none))
+        Ok(read_payment_request(state, id, &order)?.ok_or_else(none))
     };
     let seen = app.read(freshness, find).await?;
     let view = seen.value.map_err(|error| error.log_index(seen.index))?;

@@ -5,6 +5,7 @@ use axum::response::Response;
 use holdfast_ledger::command::{Command, Exchange, ExchangeFields, ExchangeStock};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::outcome::{Field, Refusal};
+use holdfast_model::orders::OrderView;
 use http::{HeaderMap, StatusCode};
 
 use super::actions::ids;
@@ -13,7 +14,6 @@ use crate::app::{App, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathTexts, address_quota, idempotency};
-use crate::model::orders::OrderView;
 use crate::routes::refund_requests::ticket_ids;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, request};

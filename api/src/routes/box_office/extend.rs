@@ -3,6 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
+use holdfast_model::orders::OrderView;
 use http::{HeaderMap, StatusCode};
 
 use super::view::{Reader, respond_to_command};
@@ -10,7 +11,6 @@ use crate::app::App;
 use crate::extract::declared::Need;
 use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
-use crate::model::orders::OrderView;
 use crate::routes::orders;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;

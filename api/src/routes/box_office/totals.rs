@@ -11,6 +11,7 @@ use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
+use holdfast_model::box_office::{TillView, TotalsView};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::Deserialize;
@@ -20,7 +21,6 @@ use super::view::permitted;
 use crate::app::App;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, QueryOf};
-use crate::model::box_office::{TillView, TotalsView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -32,13 +32,11 @@ pub struct TillsQuery {
     from: Option<String>,
 }
 
-impl TillView {
-    fn new(method: IssueMethod, till: &Till, currency: Currency) -> TillView {
-        let Till { orders, tickets, taken_minor, repaid_minor } = *till;
-        let [taken, repaid] = [taken_minor, repaid_minor].map(|minor| Price::new(minor, currency));
-        let (method, staff_id, staff_email) = (method.into(), None, None);
-        TillView { method, staff_id, staff_email, orders, tickets, taken, taken_minor, repaid, repaid_minor }
-    }
+fn till_view(method: IssueMethod, till: &Till, currency: Currency) -> TillView {
+    let Till { orders, tickets, taken_minor, repaid_minor } = *till;
+    let [taken, repaid] = [taken_minor, repaid_minor].map(|minor| Price::new(minor, currency));
+    let (method, staff_id, staff_email) = (method.into(), None, None);
+    TillView { method, staff_id, staff_email, orders, tickets, taken, taken_minor, repaid, repaid_minor }
 }
 
 /// Adds up the tills of each member of staff and method, and returns the last log index that was read. Each page is a
@@ -82,8 +80,8 @@ pub async fn box_office_totals(
         by_method.entry(method).or_default().add(&till);
         let personal = app.read(Consistency::Stale, |state| query::personal(state, staff)).await?.value;
         let staff_email = personal.map(|personal| personal.email);
-        by_staff.push(TillView { staff_id: Some(staff), staff_email, ..TillView::new(method, &till, currency) });
+        by_staff.push(TillView { staff_id: Some(staff), staff_email, ..till_view(method, &till, currency) });
     }
-    let by_method = by_method.iter().map(|(method, till)| TillView::new(*method, till, currency)).collect();
+    let by_method = by_method.iter().map(|(method, till)| till_view(*method, till, currency)).collect();
     Ok(json(StatusCode::OK, &TotalsView { currency, by_method, by_staff }, index))
 }

@@ -13,6 +13,7 @@ use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, LastShow};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::orders::{EmailKind, OrderView};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use xxhash_rust::xxh3::xxh3_64;
@@ -20,9 +21,9 @@ use xxhash_rust::xxh3::xxh3_64;
 use crate::app::clock::ReadTime;
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::session::Caller;
-use crate::model::orders::{EmailKind, OrderView};
 use crate::routes::order_details::OrderDetails;
 use crate::routes::order_email::withheld_emails;
+use crate::routes::orders::view::order_view;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::headers::{Tag, json, marked};
 
@@ -190,7 +191,7 @@ impl ShowOrder {
     }
 
     pub fn view(&self, time: ReadTime, extensions_max: u32) -> OrderView<'_> {
-        let mut view = OrderView::new(self.id, &self.order, time, extensions_max).with(&self.details);
+        let mut view = order_view(self.id, &self.order, time, extensions_max, &self.details);
         view.email = self.email.as_deref().map(Cow::from);
         view.issued_by = self.issued_by.as_deref().map(Cow::from);
         view.may_refund = self.may_refund;

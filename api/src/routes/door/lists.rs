@@ -13,6 +13,8 @@ use holdfast_ledger::limits::EMAIL_BYTES_MAX;
 use holdfast_ledger::query::{self, Cursor, DoorGuest, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
+use holdfast_model::days::DayView;
+use holdfast_model::gates::DayAdmission;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
@@ -27,8 +29,7 @@ use crate::app::steps::Reach;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::{LONG_PAGE_ROWS_MAX, LongListing, Paging};
 use crate::extract::{PageQuery, PathText, QueryOf};
-use crate::model::days::DayView;
-use crate::model::gates::DayAdmission;
+use crate::routes::shows::days::all_day_views;
 use crate::routes::signed_ticket::check::Rejection;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
@@ -116,7 +117,7 @@ pub async fn door(
         now: rfc3339(app.now_ms()),
         admits_from: rfc3339(*window.start()),
         admits_until: rfc3339(*window.end()),
-        day_times: DayView::all(&staff.show),
+        day_times: all_day_views(&staff.show),
         issuer: &app.settings.issuer,
         keys: keys.into_iter().map(|(kid, key)| CodeKey { kid, x: base64url_encode(&key.public_key) }).collect(),
     };

@@ -10,12 +10,12 @@ use holdfast_ledger::id::{CategoryId, OrderId, TicketId, UserId};
 use holdfast_ledger::query::{self, DoorGuest};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
+use holdfast_model::gates::HeldAddOn;
+use holdfast_model::questions::{AnswerValue, GuestAnswer};
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::Ledger;
-use crate::model::gates::HeldAddOn;
-use crate::model::questions::{AnswerValue, GuestAnswer};
 use crate::routes::admission;
 use crate::wire::shapes::EntityId;
 

@@ -18,11 +18,12 @@ use crate::extract::PathText;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
-use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::routes::orders::owned;
+use crate::routes::orders::view::order_view;
 use crate::routes::shows::visible_ticket;
 use crate::routes::tickets::Views;
+use crate::routes::tickets::view::held_until;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
@@ -150,7 +151,7 @@ impl Watched for TicketWatched {
             return Ok(Vec::new());
         }
         let time = app.time_of(state);
-        let view = Views::new(state.meta().version, time.now_ms).of(self.id, &ticket).held_until(held_until_ms, time);
+        let view = held_until(Views::new(state.meta().version, time.now_ms).of(self.id, &ticket), held_until_ms, time);
         Ok(vec![Frame::new("ticket", Some(state.meta().index), &view)])
     }
 }
@@ -191,7 +192,7 @@ impl Watched for OrderWatched {
         self.sent = now;
         let time = app.time_of(state);
         let details = OrderDetails::read(state, &[(self.id, &order)])?;
-        let view = OrderView::new(self.id, &order, time, state.meta().policy.lock_extensions_max).with(&details);
+        let view = order_view(self.id, &order, time, state.meta().policy.lock_extensions_max, &details);
         Ok(vec![Frame::new("order", Some(state.meta().index), &view)])
     }
 }

@@ -2,7 +2,7 @@
 
 mod body;
 mod shared_room;
-mod view;
+pub mod view;
 
 use axum::extract::State;
 use axum::response::Response;
@@ -11,6 +11,7 @@ use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query::{self, Page};
+use holdfast_model::orders::OrderView;
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
@@ -19,6 +20,7 @@ use utoipa::IntoParams;
 
 use self::body::PlaceBody;
 pub use self::body::{OrderOptions, PlaceLine, Placing, seen_price, wanted_seats};
+use self::view::order_view;
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
@@ -28,7 +30,6 @@ use crate::extract::paging::{LongListing, Paging};
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PageQuery, PathText, QueryOf, address_quota, idempotency};
-use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::routes::price_codes;
 use crate::wire::error::ApiError;
@@ -177,7 +178,7 @@ pub async fn respond(
     if let Some(response) = read.and_then(|headers| tag.not_modified(headers, seen.index)) {
         return Ok(response);
     }
-    let view = OrderView::new(id, &order, seen.time, seen.extensions_max).with(&details);
+    let view = order_view(id, &order, seen.time, seen.extensions_max, &details);
     let mut response = json(status, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)
@@ -187,7 +188,7 @@ pub async fn respond(
 pub async fn respond_page(app: &App, listing: &Paging, seen: &Reading<Page<(OrderId, Order)>>) -> Response {
     let orders: Vec<(OrderId, &Order)> = seen.value.rows.iter().map(|(id, order)| (*id, order)).collect();
     let details = OrderDetails::of(app, &orders).await;
-    listing.respond(seen, |(id, order)| OrderView::new(*id, order, seen.time, seen.extensions_max).with(&details))
+    listing.respond(seen, |(id, order)| order_view(*id, order, seen.time, seen.extensions_max, &details))
 }
 
 /// Responds with the order that a command has created or changed, in its current state.

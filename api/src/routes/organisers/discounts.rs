@@ -10,6 +10,7 @@ use holdfast_ledger::id::{DiscountId, UserId};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::discounts::{CodeView, DiscountView};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 
@@ -19,7 +20,6 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery, acting, idempotency};
-use crate::model::discounts::{CodeView, DiscountView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, located, marked};

@@ -29,7 +29,7 @@ pub struct FeedQuery {
     cursor: Option<String>,
     /// Types of the events of tickets, orders, refunds, shows and categories, separated by commas or as a repeated
     /// parameter. Default: all.
-    #[param(rename = "eventTypes", value_type = Option<Vec<crate::wire::choices::EventTypeName>>, style = Form, explode = false)]
+    #[param(rename = "eventTypes", value_type = Option<Vec<holdfast_model::choices::EventTypeName>>, style = Form, explode = false)]
     event_types: Option<String>,
     /// The number of events in a page, 1 to 100. Default: 100.
     limit: Option<String>,

@@ -7,6 +7,7 @@ use holdfast_ledger::command::{Command, NewLogo};
 use holdfast_ledger::entities::Permission;
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
+use holdfast_model::organisers::ProfileView;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 
@@ -14,7 +15,6 @@ use super::profile::{respond, view};
 use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, QueryOf, acting, body, idempotency};
-use crate::model::organisers::ProfileView;
 use crate::routes::branding::{LogoQuery, respond_with_logo};
 use crate::routes::shows::transcode::{self, UPLOAD_BYTES_MAX};
 use crate::wire::error::ApiError;

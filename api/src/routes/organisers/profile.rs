@@ -10,6 +10,7 @@ use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::organisers::ProfileView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 
@@ -20,7 +21,6 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, idempotency, language, precondition};
-use crate::model::organisers::ProfileView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, request};
 use crate::wire::headers::{json, marked, no_content};

@@ -6,12 +6,12 @@ use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::organisers::SellerView;
 use http::StatusCode;
 
 use super::views::public_profile;
 use crate::app::{App, Ledger};
 use crate::extract::{Fresh, PathText, ReadQuery};
-use crate::model::organisers::SellerView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;

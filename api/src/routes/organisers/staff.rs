@@ -10,6 +10,7 @@ use holdfast_ledger::id::RequestId;
 use holdfast_ledger::outcome::{OrganiserRefusal, Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::organisers::{MembershipView, RoleName, StaffStatusName, StaffView};
 use http::{HeaderMap, StatusCode};
 
 use super::links::{Claims, TokenBody};
@@ -19,7 +20,6 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, acting, address_quota, idempotency};
-use crate::model::organisers::{MembershipView, RoleName, StaffStatusName, StaffView};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, marked, no_content};

@@ -5,9 +5,9 @@ use holdfast_ledger::entities::{Membership, Principal, Show, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::organisers::{LogoView, MembershipView, SellerView, StandingView};
 
 use crate::app::Ledger;
-use crate::model::organisers::{LogoView, MembershipView, SellerView, StandingView};
 
 pub(super) fn given(text: String) -> Option<String> {
     Some(text).filter(|text| !text.is_empty())

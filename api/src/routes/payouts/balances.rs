@@ -5,13 +5,13 @@ use axum::response::Response;
 use holdfast_ledger::entities::Permission;
 use holdfast_ledger::query;
 use holdfast_ledger::query::BalanceFilter;
+use holdfast_model::payouts::{BalanceView, PayoutTermsView};
 use http::StatusCode;
 
 use crate::app::App;
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, ReadQuery, acting};
-use crate::model::payouts::{BalanceView, PayoutTermsView};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 

@@ -7,13 +7,13 @@ use holdfast_ledger::command::{Command, PayoutPolicyChange, PayoutPolicyFields};
 use holdfast_ledger::entities::PayoutPolicy;
 use holdfast_ledger::limits::{OWN_SELLERS_MAX, PAYOUT_DELAY_DAYS_MAX};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::payouts::PayoutPolicyView;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, ReadQuery, idempotency};
-use crate::model::payouts::PayoutPolicyView;
 use crate::wire::error::ApiError;
 use crate::wire::fields;
 use crate::wire::fields::{FieldErrors, Members, request};

@@ -13,12 +13,14 @@ use holdfast_ledger::limits::MESSAGE_CHARS_MAX;
 use holdfast_ledger::outcome::{Closed, Field, Refusal};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::Version;
+use holdfast_model::jobs::{DryRun, JobView};
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::IntoParams;
 
 use super::body::ShowBody;
 use super::details::revised;
+use super::dry_run::read_dry_run;
 use super::jobs::{self, Role};
 use super::productions::{check_start, revision};
 use super::visibility::own_show;
@@ -27,7 +29,6 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, idempotency};
-use crate::model::jobs::{DryRun, JobView};
 use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id, request};
@@ -146,7 +147,7 @@ pub async fn cancel(
     let show = jobs::managed_show(&app, &caller, id, Role::Change).await?;
     if is_dry_run || query.dry_run == Some(true) {
         check_published(id, &show)?;
-        let (found, index) = DryRun::read(&app, (&caller, limited), id, JobKind::Cancellation).await?;
+        let (found, index) = read_dry_run(&app, (&caller, limited), id, JobKind::Cancellation).await?;
         return Ok(json(StatusCode::OK, &found, index));
     }
     let command = MoneyAction::CancelShow { show: id, message }.expecting(read_expected(sent.expected)?);
@@ -190,7 +191,7 @@ pub async fn relocate(
         check_start(&app, &show, &change)?;
         let version = app.cluster_version();
         let refunds_end_at = Some(rfc3339(checked_deadline_ms(&show, &change, refunds_end_ms, now_ms, version)?));
-        let (found, index) = DryRun::read(&app, (&caller, limited), id, JobKind::Move).await?;
+        let (found, index) = read_dry_run(&app, (&caller, limited), id, JobKind::Move).await?;
         return Ok(json(StatusCode::OK, &DryRun { refunds_end_at, ..found }, index));
     }
     // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request

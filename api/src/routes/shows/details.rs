@@ -11,6 +11,9 @@ use holdfast_ledger::query::{self, KnownCode};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Version;
+use holdfast_model::bank_transfers::BankOfferView;
+use holdfast_model::discounts::ShowDiscountView;
+use holdfast_model::shows::{CategoryView, ShowView};
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use serde_json::value::{RawValue, to_raw_value};
@@ -18,18 +21,15 @@ use utoipa::IntoParams;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::body::ShowBody;
+use super::days::all_day_views;
 use super::productions::{AllDatesQuery, creation, revision};
-use super::view::StockedShow;
+use super::view::{StockedShow, show_view};
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Done, Ledger, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, Limited, PathText, QueryOf, ReadQuery, idempotency};
-use crate::model::bank_transfers::BankOfferView;
-use crate::model::days::DayView;
-use crate::model::discounts::ShowDiscountView;
-use crate::model::shows::{CategoryView, ShowView};
 use crate::routes::price_codes::{Audience, CodeQuery, discount_in};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -43,7 +43,7 @@ const DATES_CHECKED_MAX: usize = 4;
 pub struct Detailed {
     stocked: StockedShow,
     categories: Vec<(CategoryId, Category)>,
-    seller: Option<crate::model::organisers::SellerView>,
+    seller: Option<holdfast_model::organisers::SellerView>,
     is_staff: bool,
     sees_codes: bool,
     has_discounts: bool,
@@ -132,8 +132,8 @@ impl Detailed {
 
     /// Returns the show as its reader sees it, who has given `code`.
     pub fn view(&self, code: Option<&str>) -> ShowView<'_> {
-        let mut view = ShowView::new(&self.stocked);
-        view.day_times = DayView::all(&self.stocked.show);
+        let mut view = show_view(&self.stocked);
+        view.day_times = all_day_views(&self.stocked.show);
         view.seller.clone_from(&self.seller);
         for question in self.stocked.show.all_questions().iter() {
             match question.is_hidden {

@@ -12,13 +12,13 @@ use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, Stake};
+use holdfast_model::jobs::{DryRun, Sum};
 use holdfast_raft::node::Consistency;
 
 use super::visibility::found;
 use crate::app::{App, Ledger};
 use crate::extract::Limited;
 use crate::extract::session::Caller;
-use crate::model::jobs::{DryRun, Sum};
 use crate::wire::error::{ApiError, refused};
 
 /// Reading this many sold tickets counts as one added seat against the account's rate limit.
@@ -48,49 +48,46 @@ impl Tally {
     }
 }
 
-impl DryRun {
-    /// Reads all sold tickets of a show, and returns the result with the last index that it saw. The caller has just
-    /// made a linearizable read.
-    pub async fn read(
-        app: &App,
-        (caller, limited): (&Caller, Limited),
-        id: ShowId,
-        kind: JobKind,
-    ) -> Result<(DryRun, u64), ApiError> {
-        let stock = |state: &Ledger| {
-            let Some(show) = query::show(state, id)? else { return Ok(None) };
-            let is_ready = show.organiser.is_some() || query::shows_are_ready(state);
-            let sold =
-                query::categories(state, &show)?.iter().fold(show.stock.sold, |sum, (_, it)| sum + it.stock.sold);
-            Ok(Some((query::availability(state, id, &show, state.meta().now_ms)?.stock, sold, is_ready)))
-        };
-        let (stock, sold_tickets, is_ready) = found(app.read(Consistency::Stale, stock).await?)?.value;
-        if !is_ready {
-            return Err(refused(&Refusal::ShowsNotReady, 0));
-        }
-        limited.bulk_rows(app, caller, stock.sold as usize / TICKETS_PER_ROW).await?;
-        let (mut tally, mut after) = (Tally::default(), None);
-        let index = loop {
-            let page = app.read(Consistency::Stale, |state| query::stakes(state, id, after.as_ref(), PAGE_ROWS_MAX));
-            let page = page.await?;
-            page.value.rows.iter().for_each(|stake| tally.add(stake, kind));
-            match page.value.next {
-                Some(next) => after = Some(next),
-                None => break page.index,
-            }
-            tokio::task::yield_now().await;
-        };
-        let sum = |(currency, minor)| Sum { currency, amount: Price::new(minor, currency), amount_minor: minor };
-        let dry_run = DryRun {
-            orders: tally.orders.len(),
-            order_ids: tally.orders.into_iter().collect(),
-            tickets: tally.tickets,
-            sold_tickets,
-            people: tally.people.len(),
-            locked_tickets: stock.locked,
-            amounts: tally.amounts.into_iter().map(sum).collect(),
-            refunds_end_at: None,
-        };
-        Ok((dry_run, index))
+/// Reads all sold tickets of a show, and returns the result with the last index that it saw. The caller has just
+/// made a linearizable read.
+pub async fn read_dry_run(
+    app: &App,
+    (caller, limited): (&Caller, Limited),
+    id: ShowId,
+    kind: JobKind,
+) -> Result<(DryRun, u64), ApiError> {
+    let stock = |state: &Ledger| {
+        let Some(show) = query::show(state, id)? else { return Ok(None) };
+        let is_ready = show.organiser.is_some() || query::shows_are_ready(state);
+        let sold = query::categories(state, &show)?.iter().fold(show.stock.sold, |sum, (_, it)| sum + it.stock.sold);
+        Ok(Some((query::availability(state, id, &show, state.meta().now_ms)?.stock, sold, is_ready)))
+    };
+    let (stock, sold_tickets, is_ready) = found(app.read(Consistency::Stale, stock).await?)?.value;
+    if !is_ready {
+        return Err(refused(&Refusal::ShowsNotReady, 0));
     }
+    limited.bulk_rows(app, caller, stock.sold as usize / TICKETS_PER_ROW).await?;
+    let (mut tally, mut after) = (Tally::default(), None);
+    let index = loop {
+        let page = app.read(Consistency::Stale, |state| query::stakes(state, id, after.as_ref(), PAGE_ROWS_MAX));
+        let page = page.await?;
+        page.value.rows.iter().for_each(|stake| tally.add(stake, kind));
+        match page.value.next {
+            Some(next) => after = Some(next),
+            None => break page.index,
+        }
+        tokio::task::yield_now().await;
+    };
+    let sum = |(currency, minor)| Sum { currency, amount: Price::new(minor, currency), amount_minor: minor };
+    let dry_run = DryRun {
+        orders: tally.orders.len(),
+        order_ids: tally.orders.into_iter().collect(),
+        tickets: tally.tickets,
+        sold_tickets,
+        people: tally.people.len(),
+        locked_tickets: stock.locked,
+        amounts: tally.amounts.into_iter().map(sum).collect(),
+        refunds_end_at: None,
+    };
+    Ok((dry_run, index))
 }

@@ -10,6 +10,7 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::jobs::{JobView, JobsView, KindView, StatusView, SumView, SumsView};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 
@@ -17,49 +18,42 @@ use super::visibility::{found, permit, visible};
 use crate::app::{App, Done, Ledger};
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};
-use crate::model::jobs::{JobView, JobsView, KindView, StatusView, SumView, SumsView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, located, marked};
 
-impl JobView {
-    fn new(id: JobId, job: ShowJob) -> JobView {
-        JobView {
-            id,
-            kind: match job.kind {
-                JobKind::Cancellation => KindView::Cancellation,
-                JobKind::Move => KindView::Move,
-                JobKind::Message => KindView::Message,
-                JobKind::Reminder => KindView::Reminder,
-            },
-            status: match job.stage {
-                JobStage::Done if job.tickets_done < job.tickets || job.notices < job.recipients => {
-                    StatusView::Superseded
-                }
-                JobStage::Done => StatusView::Done,
-                _ => StatusView::Running,
-            },
-            message: Some(job.message).filter(|message| !message.is_empty()),
-            tickets: job.tickets.max(job.tickets_done),
-            tickets_done: job.tickets_done,
-            people: job.recipients,
-            notices: job.notices,
-            created_at: rfc3339(job.created_ms),
-            finished_at: job.finished_ms.map(rfc3339),
-        }
+fn job_view(id: JobId, job: ShowJob) -> JobView {
+    JobView {
+        id,
+        kind: match job.kind {
+            JobKind::Cancellation => KindView::Cancellation,
+            JobKind::Move => KindView::Move,
+            JobKind::Message => KindView::Message,
+            JobKind::Reminder => KindView::Reminder,
+        },
+        status: match job.stage {
+            JobStage::Done if job.tickets_done < job.tickets || job.notices < job.recipients => StatusView::Superseded,
+            JobStage::Done => StatusView::Done,
+            _ => StatusView::Running,
+        },
+        message: Some(job.message).filter(|message| !message.is_empty()),
+        tickets: job.tickets.max(job.tickets_done),
+        tickets_done: job.tickets_done,
+        people: job.recipients,
+        notices: job.notices,
+        created_at: rfc3339(job.created_ms),
+        finished_at: job.finished_ms.map(rfc3339),
     }
 }
 
-impl SumsView {
-    fn new((currency, sums): (Currency, RefundSums)) -> SumsView {
-        let view = |RefundSum { refunds, amount_minor }| SumView {
-            refunds,
-            amount: Price::new(amount_minor, currency),
-            amount_minor,
-        };
-        let [owed, pending, done, failed] = [sums.owed, sums.pending, sums.done, sums.failed].map(view);
-        SumsView { currency, owed, pending, done, failed }
-    }
+fn sums_view((currency, sums): (Currency, RefundSums)) -> SumsView {
+    let view = |RefundSum { refunds, amount_minor }| SumView {
+        refunds,
+        amount: Price::new(amount_minor, currency),
+        amount_minor,
+    };
+    let [owed, pending, done, failed] = [sums.owed, sums.pending, sums.done, sums.failed].map(view);
+    SumsView { currency, owed, pending, done, failed }
 }
 
 /// The role with which an operator may act in the organiser's place.
@@ -93,7 +87,7 @@ pub async fn accepted(app: &App, show: ShowId, done: &Done) -> Result<Response, 
         Ok(query::show_jobs(state, show)?.into_iter().rfind(|(id, _)| begun.is_none_or(|begun| begun == *id)))
     };
     let seen = found(app.read_own(done.index, find).await?)?;
-    let response = json(StatusCode::ACCEPTED, &JobView::new(seen.value.0, seen.value.1), seen.index);
+    let response = json(StatusCode::ACCEPTED, &job_view(seen.value.0, seen.value.1), seen.index);
     Ok(located(marked(response, done.replayed), &format!("/api/shows/{show}/jobs")))
 }
 
@@ -116,6 +110,6 @@ pub async fn list(
     };
     let seen = found(app.read(freshness, read).await?)?;
     let (jobs, sums) = seen.value.ok_or_else(|| ApiError::not_owner().log_index(seen.index))?;
-    let jobs = jobs.into_iter().rev().map(|(id, job)| JobView::new(id, job)).collect();
-    Ok(json(StatusCode::OK, &JobsView { jobs, refunds: sums.into_iter().map(SumsView::new).collect() }, seen.index))
+    let jobs = jobs.into_iter().rev().map(|(id, job)| job_view(id, job)).collect();
+    Ok(json(StatusCode::OK, &JobsView { jobs, refunds: sums.into_iter().map(sums_view).collect() }, seen.index))
 }

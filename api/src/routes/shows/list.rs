@@ -13,19 +13,19 @@ use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page, ShowFilter};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::choices;
+use holdfast_model::shows::ShowView;
 use holdfast_raft::node::Consistency;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
 use super::matching::{Search, Zones};
-use super::view::StockedShow;
+use super::view::{StockedShow, show_view};
 use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, QueryOf, acting};
-use crate::model::shows::ShowView;
 use crate::routes::tickets::PriceRange;
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::{EntityId, Problem};
@@ -313,5 +313,5 @@ pub async fn list(
         tokio::task::yield_now().await;
     }
     let next = position.cursor().filter(|_| position.source < sources.len());
-    Ok(listing.respond_with_page(&Page { rows, next }, seen.index, ShowView::new))
+    Ok(listing.respond_with_page(&Page { rows, next }, seen.index, show_view))
 }

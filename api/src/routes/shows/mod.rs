@@ -6,7 +6,7 @@
 mod body;
 mod categories;
 mod changes;
-mod days;
+pub mod days;
 mod details;
 mod dry_run;
 mod jobs;

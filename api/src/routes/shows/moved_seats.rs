@@ -9,6 +9,7 @@ use holdfast_ledger::id::CategoryId;
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::BULK_TICKETS_MAX;
 use holdfast_ledger::outcome::Reply;
+use holdfast_model::shows::MovedSeats;
 use http::{HeaderMap, StatusCode};
 
 use super::plan::stock::{ShowStock, number_of};
@@ -17,7 +18,6 @@ use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, precondition};
-use crate::model::shows::MovedSeats;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::json;

@@ -2,6 +2,7 @@
 
 use holdfast_ledger::command::{ChangeFields, Command, DateDetails, Dates, ShowChange};
 use holdfast_ledger::entities::{Show, ShowExtras, ShowFields, ShowStatus};
+use holdfast_model::shows::ShowView;
 use std::collections::BTreeMap;
 
 use axum::extract::State;
@@ -17,13 +18,12 @@ use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use super::view::StockedShow;
+use super::view::{StockedShow, show_view};
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Ledger};
 use crate::extract::paging::LongListing;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
-use crate::model::shows::ShowView;
 use crate::routes::door::entry_window::zone_of;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
@@ -150,7 +150,7 @@ pub async fn dates(
         }
         Ok(Page { rows, next: page.next })
     };
-    Ok(listing.respond(&listing.read_long(&app, find).await?, ShowView::new))
+    Ok(listing.respond(&listing.read_long(&app, find).await?, show_view))
 }
 
 /// `DELETE /api/shows/:id`: deletes a draft. Its seats still count against the organiser's quota.

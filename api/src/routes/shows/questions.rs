@@ -7,12 +7,12 @@ use holdfast_ledger::limits::{
     QUESTION_OPTION_CHARS_MAX, QUESTION_OPTIONS_MAX, QUESTIONS_MAX,
 };
 use holdfast_ledger::query;
+use holdfast_model::questions::{KindName, ScopeName};
 use holdfast_raft::node::Consistency;
 use serde::de::DeserializeOwned;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::App;
-use crate::model::questions::{KindName, ScopeName};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, filled, request};
 

@@ -3,12 +3,12 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::query;
+use holdfast_model::tickets::TicketView;
 
 use super::visibility::{found, visible};
 use crate::app::App;
 use crate::extract::paging::Paging;
 use crate::extract::{PageQuery, PathText};
-use crate::model::tickets::TicketView;
 use crate::routes::tickets::Views;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;

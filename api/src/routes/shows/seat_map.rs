@@ -5,6 +5,7 @@ use axum::response::Response;
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
 use holdfast_ledger::query::{self, Cursor, Page, SegmentView};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::seat_maps::PositionView;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -13,7 +14,6 @@ use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
 use crate::extract::session::Identity;
 use crate::extract::{PageQuery, PathText, QueryOf};
-use crate::model::seat_maps::PositionView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::EntityId;

@@ -4,6 +4,8 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::entities::{Permission, StockClass};
 use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_model::choices;
+use holdfast_model::tickets::TicketView;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
@@ -12,9 +14,7 @@ use crate::app::{App, Ledger};
 use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, QueryOf, acting};
-use crate::model::tickets::TicketView;
 use crate::routes::tickets::Views;
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;

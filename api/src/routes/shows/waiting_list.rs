@@ -10,6 +10,7 @@ use holdfast_ledger::limits::PARTY_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::shows::PartyView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 
@@ -18,7 +19,6 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, precondition};
-use crate::model::shows::PartyView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
 use crate::wire::headers::{json, marked, no_content};

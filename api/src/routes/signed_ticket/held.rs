@@ -13,6 +13,9 @@ use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::query::{self, Cursor, HeldTicket, HeldTickets, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::{Code, Void};
+use holdfast_model::held::{HeldState, HeldView, ResaleView};
+use holdfast_model::line_category::LineCategory;
+use holdfast_model::seat::SeatView;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::Deserialize;
@@ -24,9 +27,7 @@ use crate::extract::holder::Holder;
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
-use crate::model::held::{HeldState, HeldView, ResaleView};
-use crate::model::line_category::LineCategory;
-use crate::model::seat::SeatView;
+use crate::routes::line_category::read_line_category;
 use crate::routes::orders::owned;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -46,53 +47,51 @@ impl SignaturesQuery {
     }
 }
 
-impl<'a> HeldView<'a> {
-    fn new(
-        app: &App,
-        held: &'a HeldTicket,
-        category: LineCategory,
-        completion: Completion,
-        is_signed: bool,
-    ) -> HeldView<'a> {
-        let (Code { ticket, order, issue }, currency) = (held.code, held.ticket.currency);
-        let has_code = held.no_code().is_none();
-        let address = |kind| has_code.then(|| format!("/api/orders/{order}/tickets/{ticket}.{kind}"));
-        HeldView {
-            ticket_id: ticket,
-            order_id: order,
-            order_number: order_number(&order.to_string()),
-            title: Cow::from(&held.ticket.title),
-            price: held.paid_minor.map(|minor| Price::new(minor, currency)),
-            currency,
-            seat: SeatView::new(&held.ticket),
-            category,
-            holder_name: held.questions.name.as_deref().map(Cow::from),
-            answered: held.questions.is_asked.then_some(!held.questions.lacks_answers),
-            state: match held {
-                HeldTicket { admission: Some(_), .. } => HeldState::Admitted,
-                HeldTicket { resale: Some(_), .. } => HeldState::Listed,
-                HeldTicket { transfer: Some(_), .. } => HeldState::Offered,
-                _ => HeldState::Valid,
-            },
-            received: held.paid_minor.is_none(),
-            issue,
-            admitted_at: held.admission.as_ref().map(|admission| rfc3339(admission.admitted_ms)),
-            token: (has_code && is_signed).then(|| completion.token(app, held)),
-            code: (has_code && is_signed).then(|| code(app, held.code)),
-            qr: address("svg"),
-            file: address("jws"),
-            transfer_id: held.transfer,
-            resale: held.resale.as_ref().map(|(resale, listing)| ResaleView {
-                listing_id: resale.listing,
-                price: Price::new(resale.price_minor, currency),
-                locked: listing.holding != Holding::Free,
-                ending: resale.ending.is_some(),
-                expires_at: rfc3339(resale.ends_ms),
-            }),
-            cannot_send: held.cannot_send.map(|obstacle| obstacle.code().into()),
-            cannot_resell: held.resale_terms.err().map(|obstacle| obstacle.code().into()),
-            resale_price_max: held.resale_terms.ok().map(|terms| Price::new(terms.price_max_minor, currency)),
-        }
+fn held_view<'a>(
+    app: &App,
+    held: &'a HeldTicket,
+    category: LineCategory,
+    completion: Completion,
+    is_signed: bool,
+) -> HeldView<'a> {
+    let (Code { ticket, order, issue }, currency) = (held.code, held.ticket.currency);
+    let has_code = held.no_code().is_none();
+    let address = |kind| has_code.then(|| format!("/api/orders/{order}/tickets/{ticket}.{kind}"));
+    HeldView {
+        ticket_id: ticket,
+        order_id: order,
+        order_number: order_number(&order.to_string()),
+        title: Cow::from(&held.ticket.title),
+        price: held.paid_minor.map(|minor| Price::new(minor, currency)),
+        currency,
+        seat: SeatView::new(&held.ticket),
+        category,
+        holder_name: held.questions.name.as_deref().map(Cow::from),
+        answered: held.questions.is_asked.then_some(!held.questions.lacks_answers),
+        state: match held {
+            HeldTicket { admission: Some(_), .. } => HeldState::Admitted,
+            HeldTicket { resale: Some(_), .. } => HeldState::Listed,
+            HeldTicket { transfer: Some(_), .. } => HeldState::Offered,
+            _ => HeldState::Valid,
+        },
+        received: held.paid_minor.is_none(),
+        issue,
+        admitted_at: held.admission.as_ref().map(|admission| rfc3339(admission.admitted_ms)),
+        token: (has_code && is_signed).then(|| completion.token(app, held)),
+        code: (has_code && is_signed).then(|| code(app, held.code)),
+        qr: address("svg"),
+        file: address("jws"),
+        transfer_id: held.transfer,
+        resale: held.resale.as_ref().map(|(resale, listing)| ResaleView {
+            listing_id: resale.listing,
+            price: Price::new(resale.price_minor, currency),
+            locked: listing.holding != Holding::Free,
+            ending: resale.ending.is_some(),
+            expires_at: rfc3339(resale.ends_ms),
+        }),
+        cannot_send: held.cannot_send.map(|obstacle| obstacle.code().into()),
+        cannot_resell: held.resale_terms.err().map(|obstacle| obstacle.code().into()),
+        resale_price_max: held.resale_terms.ok().map(|terms| Price::new(terms.price_max_minor, currency)),
     }
 }
 
@@ -106,7 +105,7 @@ pub struct HeldOrder {
 
 impl HeldOrder {
     pub fn read(state: &Ledger, held: HeldTickets) -> Result<HeldOrder, StoreError> {
-        let category = |it: &HeldTicket| LineCategory::read(state, &held.row, it.code.ticket, &it.ticket);
+        let category = |it: &HeldTicket| read_line_category(state, &held.row, it.code.ticket, &it.ticket);
         let categories = held.tickets.iter().map(category).collect::<Result<_, _>>()?;
         Ok(HeldOrder { completion: Completion::read(state, held.order, &held.row)?, categories, held })
     }
@@ -124,7 +123,7 @@ impl HeldOrder {
 
     pub fn views<'a>(&'a self, app: &'a App, is_signed: bool) -> impl Iterator<Item = HeldView<'a>> {
         let tickets = self.held.tickets.iter().zip(&self.categories);
-        tickets.map(move |(held, category)| HeldView::new(app, held, category.clone(), self.completion, is_signed))
+        tickets.map(move |(held, category)| held_view(app, held, category.clone(), self.completion, is_signed))
     }
 }
 
@@ -227,11 +226,11 @@ pub(super) async fn held_ticket(
             return Ok(None);
         };
         let Some(order) = query::order(state, held.code.order)? else { return Ok(None) };
-        let category = LineCategory::read(state, &order, id, &held.ticket)?;
+        let category = read_line_category(state, &order, id, &held.ticket)?;
         Ok(Some((Completion::read(state, held.code.order, &order)?, category, held)))
     };
     let seen = app.read(freshness, find).await?;
     let (completion, category, held) =
         seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
-    Ok(json(StatusCode::OK, &HeldView::new(&app, &held, category, completion, true), seen.index))
+    Ok(json(StatusCode::OK, &held_view(&app, &held, category, completion, true), seen.index))
 }

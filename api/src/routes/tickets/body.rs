@@ -5,13 +5,13 @@ use holdfast_ledger::command::{DetailsEdit, NewTicket, TicketEdit, TimingEdit};
 use holdfast_ledger::entities::TicketDetails;
 use holdfast_ledger::limits::{EXTERNAL_ID_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX};
 use holdfast_ledger::money::{Currency, Decimal};
+use holdfast_model::payouts::DeliveryName;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE, BAD_PRICE_EDIT};
 use super::timing::TimeMembers;
 use crate::extract::change::change_schema;
-use crate::model::payouts::DeliveryName;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, changed};
 use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
@@ -214,7 +214,7 @@ mod tests {
     use utoipa::PartialSchema;
 
     use super::*;
-    use crate::model::tickets::TicketView;
+    use holdfast_model::tickets::TicketView;
 
     fn members<T: PartialSchema>() -> Vec<String> {
         let schema = serde_json::to_value(T::schema()).expect("a schema is JSON");

@@ -13,6 +13,7 @@ use holdfast_ledger::limits::BULK_TICKETS_MAX;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::statuses;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -32,7 +33,6 @@ use crate::wire::error::{ApiError, FieldError, field_error};
 use crate::wire::fields::{FieldErrors, unknown_members};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam};
-use crate::wire::statuses;
 
 /// A body counts as at least one ticket per this many bytes.
 const BYTES_PER_ROW: usize = 512;

@@ -3,13 +3,13 @@
 use holdfast_ledger::command::{Command, TimingEdit};
 use holdfast_ledger::entities::Timing;
 use holdfast_ledger::storage::codec;
+use holdfast_model::payouts::DeliveryName;
 use http::HeaderMap;
 
 use super::body::NewListing;
 use crate::app::{App, Done};
 use crate::extract::idempotency;
 use crate::extract::session::Caller;
-use crate::model::payouts::DeliveryName;
 use crate::wire::error::ApiError;
 
 /// Creates one ticket.

@@ -4,9 +4,9 @@
 use holdfast_ledger::command::{Command, DetailsEdit, TicketEdit};
 use holdfast_ledger::entities::{Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::TicketId;
+use holdfast_model::payouts::DeliveryName;
 
 use super::body::NewListing;
-use crate::model::payouts::DeliveryName;
 
 /// The requested state of an existing ticket.
 pub struct Wanted<'a> {

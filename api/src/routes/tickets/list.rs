@@ -6,6 +6,8 @@ use holdfast_intake::yes_no;
 use holdfast_ledger::entities::{Permission, Ticket};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query::{self, Cursor, Page, TicketFilter};
+use holdfast_model::choices;
+use holdfast_model::tickets::TicketView;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
@@ -15,8 +17,6 @@ use crate::app::{App, Ledger};
 use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, QueryOf, acting};
-use crate::model::tickets::TicketView;
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;

@@ -9,9 +9,8 @@ mod known;
 mod list;
 mod price;
 mod resale;
-mod seat;
 mod timing;
-mod view;
+pub mod view;
 
 use std::collections::BTreeMap;
 
@@ -25,23 +24,25 @@ use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::tickets::TicketView;
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
 use serde::de::IgnoredAny;
+
 use xxhash_rust::xxh3::xxh3_64;
 
 use self::body::{TicketBody, TicketChange};
 use self::price::{BAD_PRICE, BAD_PRICE_EDIT, RelistBody};
 pub use self::price::{PriceRange, price_or_free};
 pub use self::view::Views;
+use self::view::held_until;
 use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, QueryOf, ReadQuery, idempotency};
-use crate::model::tickets::TicketView;
 use crate::wire::error::ApiError;
 use crate::wire::error::code_groups::{OUT_OF_STOCK, PRICES, UNTRANSFERABLE};
 use crate::wire::fields::{FieldErrors, filled, path_id};
@@ -274,7 +275,7 @@ async fn ticket_response(
     let seen = app.result_of(done, take, |state| ticket_held(state, id)).await?;
     let (ticket, held_until_ms) = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found"))?;
     let views = Views::new(seen.version, seen.now_ms).read_by(Some(caller));
-    let view = views.of(id, &ticket).held_until(held_until_ms, seen.time);
+    let view = held_until(views.of(id, &ticket), held_until_ms, seen.time);
     let mut response = json(status, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag(&ticket, held_until_ms, views.has_ended(&ticket), false).value());
     Ok(marked(response, done.replayed))
@@ -340,7 +341,7 @@ pub async fn show(
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);
     }
-    let mut view = views.of(id, &ticket).held_until(held_until_ms, seen.time);
+    let mut view = held_until(views.of(id, &ticket), held_until_ms, seen.time);
     view.seller_gone = is_gone.then_some(true);
     let mut response = json(StatusCode::OK, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());

@@ -7,14 +7,14 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::version::{SERVED_MIN, Version, is_raised};
+use holdfast_model::days::DaysView;
+use holdfast_model::payouts::DeliveryName;
+use holdfast_model::tickets::TicketView;
 use holdfast_raft::node::Consistency;
 
 use crate::app::clock::ReadTime;
 use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
-use crate::model::days::DaysView;
-use crate::model::payouts::DeliveryName;
-use crate::model::tickets::TicketView;
 
 /// Makes views of the tickets of one state.
 #[derive(Clone, Copy)]
@@ -51,7 +51,7 @@ impl Views {
             external_id: external_id.map(Cow::from),
             sale_ends_at: self.end_of_day_resale(ticket).or(ticket.details.sale_ends_ms).map(rfc3339),
             sale_ended: self.has_ended(ticket).then_some(true),
-            ..TicketView::new(id, ticket)
+            ..ticket_view(id, ticket)
         }
     }
 
@@ -79,56 +79,54 @@ impl Views {
     }
 }
 
-impl<'a> TicketView<'a> {
-    /// Adds the end of the lock or offer.
-    pub fn held_until(mut self, until_ms: Option<u64>, time: ReadTime) -> TicketView<'a> {
-        self.reserved_until = until_ms.map(rfc3339);
-        self.reserved_for_seconds = until_ms.map(|until_ms| time.seconds_until(until_ms));
-        self
-    }
+/// Adds the end of the lock or offer.
+pub fn held_until<'a>(mut view: TicketView<'a>, until_ms: Option<u64>, time: ReadTime) -> TicketView<'a> {
+    view.reserved_until = until_ms.map(rfc3339);
+    view.reserved_for_seconds = until_ms.map(|until_ms| time.seconds_until(until_ms));
+    view
+}
 
-    pub fn new(id: TicketId, ticket: &'a Ticket) -> TicketView<'a> {
-        let order_id = match ticket.holding {
-            Holding::Locked { order } | Holding::Sold { order } => Some(order),
-            Holding::Free | Holding::Offered { .. } => None,
-        };
-        let (details, DaysView { days, day_times }) = (&ticket.details, DaysView::of(ticket));
-        TicketView {
-            days,
-            day_times,
-            id,
-            title: Cow::from(&ticket.title),
-            price: Price::new(ticket.price_minor, ticket.currency),
-            user_id: ticket.seller,
-            version: ticket.version,
-            order_id,
-            status: convert::ticket_status(ticket.holding, ticket.withdrawn).0,
-            line_length: ticket.waiting,
-            reserved_until: None,
-            reserved_for_seconds: None,
-            currency: ticket.currency,
-            price_version: ticket.price_version,
-            details_version: ticket.details_version,
-            next_price: ticket.price_next_minor.map(|minor| Price::new(minor, ticket.currency)),
-            external_id: None,
-            show_id: ticket.show,
-            category_id: ticket.allocation.map(|allocation| allocation.category),
-            resale_of: ticket.resale_of.map(|of| of.ticket),
-            resold_as: ticket.custody.resold_as,
-            seller_gone: None,
-            delivery: DeliveryName::of(ticket),
-            event_name: details.event_name.as_deref().map(Cow::from),
-            venue: details.venue.as_deref().map(Cow::from),
-            section: details.section.as_deref().map(Cow::from),
-            row: details.row.as_deref().map(Cow::from),
-            seat: details.seat.as_deref().map(Cow::from),
-            starts_at: details.starts_ms.map(rfc3339),
-            sale_ends_at: details.sale_ends_ms.map(rfc3339),
-            time_zone: ticket.timing.zone.as_deref().map(Cow::from),
-            sells_after_start: ticket.timing.sells_after_start.then_some(true),
-            sale_ended: None,
-            refunded: ticket.refunded.map(|_| true),
-            created_at: rfc3339(ticket.created_ms),
-        }
+pub fn ticket_view<'a>(id: TicketId, ticket: &'a Ticket) -> TicketView<'a> {
+    let order_id = match ticket.holding {
+        Holding::Locked { order } | Holding::Sold { order } => Some(order),
+        Holding::Free | Holding::Offered { .. } => None,
+    };
+    let (details, DaysView { days, day_times }) = (&ticket.details, DaysView::of(ticket));
+    TicketView {
+        days,
+        day_times,
+        id,
+        title: Cow::from(&ticket.title),
+        price: Price::new(ticket.price_minor, ticket.currency),
+        user_id: ticket.seller,
+        version: ticket.version,
+        order_id,
+        status: convert::ticket_status(ticket.holding, ticket.withdrawn).0,
+        line_length: ticket.waiting,
+        reserved_until: None,
+        reserved_for_seconds: None,
+        currency: ticket.currency,
+        price_version: ticket.price_version,
+        details_version: ticket.details_version,
+        next_price: ticket.price_next_minor.map(|minor| Price::new(minor, ticket.currency)),
+        external_id: None,
+        show_id: ticket.show,
+        category_id: ticket.allocation.map(|allocation| allocation.category),
+        resale_of: ticket.resale_of.map(|of| of.ticket),
+        resold_as: ticket.custody.resold_as,
+        seller_gone: None,
+        delivery: DeliveryName::of(ticket),
+        event_name: details.event_name.as_deref().map(Cow::from),
+        venue: details.venue.as_deref().map(Cow::from),
+        section: details.section.as_deref().map(Cow::from),
+        row: details.row.as_deref().map(Cow::from),
+        seat: details.seat.as_deref().map(Cow::from),
+        starts_at: details.starts_ms.map(rfc3339),
+        sale_ends_at: details.sale_ends_ms.map(rfc3339),
+        time_zone: ticket.timing.zone.as_deref().map(Cow::from),
+        sells_after_start: ticket.timing.sells_after_start.then_some(true),
+        sale_ended: None,
+        refunded: ticket.refunded.map(|_| true),
+        created_at: rfc3339(ticket.created_ms),
     }
 }

@@ -11,6 +11,7 @@ use holdfast_ledger::limits::TRANSFER_TICKETS_MAX;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
+use holdfast_model::transfers::TransferView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 
@@ -22,7 +23,6 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, holder, idempotency};
-use crate::model::transfers::TransferView;
 use crate::routes::users;
 use crate::wire::error::ApiError;
 use crate::wire::error::code_groups::UNTRANSFERABLE;

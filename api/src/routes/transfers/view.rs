@@ -12,13 +12,13 @@ use holdfast_ledger::limits::TRANSFER_TTL_MS;
 use holdfast_ledger::outcome::{Refusal, TransferRefusal};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::seat::SeatView;
+use holdfast_model::transfers::{OfferedTicket, Role, Status, TransferView};
 use serde::{Deserialize, Serialize};
 
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger};
 use crate::extract::session;
-use crate::model::seat::SeatView;
-use crate::model::transfers::{OfferedTicket, Role, Status, TransferView};
 use crate::wire::error::{ApiError, refused};
 
 /// The claims of a link's token.

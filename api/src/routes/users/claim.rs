@@ -5,6 +5,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Refusal;
+use holdfast_model::users::AccountView;
 use http::HeaderMap;
 
 use super::account::{account_of, account_response};
@@ -16,7 +17,6 @@ use crate::app::{App, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::Caller;
-use crate::model::users::AccountView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, request};
 use crate::wire::shapes::IfMatchParam;

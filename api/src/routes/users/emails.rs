@@ -4,13 +4,13 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::query;
+use holdfast_model::users::ChoicesView;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, ReadQuery, idempotency};
-use crate::model::users::ChoicesView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::Members;
 use crate::wire::headers::{json, marked};

@@ -7,6 +7,7 @@ use holdfast_ledger::command::{Actor, Command};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::users::GuestOrdersView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 
@@ -18,7 +19,6 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, ReadQuery, precondition};
-use crate::model::users::GuestOrdersView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, request};
 use crate::wire::headers::{json, no_content};

@@ -11,6 +11,8 @@ use holdfast_ledger::entities::{ApiKey, Scopes};
 use holdfast_ledger::id::ApiKeyId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_model::choices;
+use holdfast_model::users::KeyView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -21,8 +23,6 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::{Caller, api_key};
 use crate::extract::{PathText, api_version, precondition};
-use crate::model::users::KeyView;
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
 use crate::wire::headers::{json, no_content};
@@ -31,19 +31,17 @@ use crate::wire::shapes::{IfMatchParam, Problem};
 /// The names of the scopes.
 const SCOPES: [&str; 3] = choices::KeyScope::WORDS;
 
-impl<'a> KeyView<'a> {
-    fn new(id: ApiKeyId, key: &'a ApiKey, token: Option<String>) -> KeyView<'a> {
-        let Scopes { read, sell, buy } = key.scopes;
-        let scopes = SCOPES.into_iter().zip([read, sell, buy]).filter(|(_, has)| *has).map(|(name, _)| name);
-        KeyView {
-            id,
-            organiser_id: key.tagged.organiser,
-            name: Cow::from(&key.name),
-            scopes: scopes.map(Into::into).collect(),
-            created_at: rfc3339(key.created_ms),
-            api_version: key.tagged.api_version.map(Into::into),
-            token,
-        }
+fn key_view<'a>(id: ApiKeyId, key: &'a ApiKey, token: Option<String>) -> KeyView<'a> {
+    let Scopes { read, sell, buy } = key.scopes;
+    let scopes = SCOPES.into_iter().zip([read, sell, buy]).filter(|(_, has)| *has).map(|(name, _)| name);
+    KeyView {
+        id,
+        organiser_id: key.tagged.organiser,
+        name: Cow::from(&key.name),
+        scopes: scopes.map(Into::into).collect(),
+        created_at: rfc3339(key.created_ms),
+        api_version: key.tagged.api_version.map(Into::into),
+        token,
     }
 }
 
@@ -92,7 +90,7 @@ impl NewKey<'_> {
 pub async fn list(State(app): State<App>, caller: Caller) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;
     let seen = app.read(Consistency::Linearizable, |state| query::api_keys_of_user(state, user)).await?;
-    let views: Vec<_> = seen.value.iter().map(|(id, key)| KeyView::new(*id, key, None)).collect();
+    let views: Vec<_> = seen.value.iter().map(|(id, key)| key_view(*id, key, None)).collect();
     Ok(json(StatusCode::OK, &views, seen.index))
 }
 
@@ -127,7 +125,7 @@ pub async fn create(
         app.read_own(done.index, |state| query::api_key(state, user, id)).await.ok().and_then(|seen| seen.value);
     let key =
         stored.unwrap_or(ApiKey { name, scopes, token_hash, created_ms: done.now_ms, tagged: Default::default() });
-    Ok(json(StatusCode::CREATED, &KeyView::new(id, &key, Some(token)), done.index))
+    Ok(json(StatusCode::CREATED, &key_view(id, &key, Some(token)), done.index))
 }
 
 request! {
@@ -168,7 +166,7 @@ pub async fn pin(
         None => app.read(Consistency::Linearizable, find).await?,
     };
     let stored = seen.value.ok_or_else(|| ApiError::not_found("key_not_found").log_index(seen.index))?;
-    Ok(json(StatusCode::OK, &KeyView::new(key, &stored, None), seen.index))
+    Ok(json(StatusCode::OK, &key_view(key, &stored, None), seen.index))
 }
 
 /// `DELETE /api/users/me/keys/:id`: revokes an API key. Requests with its token are rejected from then on.

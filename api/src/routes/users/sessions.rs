@@ -7,13 +7,13 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::SignedIn;
 use holdfast_ledger::id::SessionId;
 use holdfast_ledger::query;
+use holdfast_model::users::SessionView;
 use holdfast_raft::node::{Consistency, Unavailable};
 use http::{HeaderMap, StatusCode, header};
 
 use crate::app::App;
 use crate::extract::session::{self, Caller};
 use crate::extract::{PathText, precondition};
-use crate::model::users::SessionView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;

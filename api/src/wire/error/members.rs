@@ -8,10 +8,11 @@ use holdfast_ledger::outcome::{
     AnswerRefusal, BankObstacle, BankRefusal, Bound, Closed, DiscountRefusal, OrganiserRefusal, PriceRefusal, Refusal,
     RoomRefusal, TransferRefusal, Unavailable,
 };
+use holdfast_model::bank_transfers::BankObstacleName;
+use holdfast_model::prices::PriceClosed;
 use serde_json::{Value, json};
 
 use super::ApiError;
-use super::reasons::{BankObstacleName, PriceClosed};
 
 /// Adds the values of a refusal to its error. `now_ms` is ledger time.
 pub(super) fn with_members(error: ApiError, refusal: &Refusal, now_ms: u64) -> ApiError {

@@ -16,10 +16,8 @@ pub mod code_groups;
 mod invalid;
 mod members;
 mod messages;
-mod reasons;
 mod refusals;
 
-pub use reasons::{BankObstacleName, PriceClosed};
 pub use refusals::{field_error, payment_refused, refused};
 use utoipa::ToSchema;
 

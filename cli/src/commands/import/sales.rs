@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use holdfast_api::model::imports::{ImportDoubt, ImportProgress, ImportProof, ImportProposal, ImportSums};
 use holdfast_intake::file::Limits;
 use holdfast_intake::sales::Field;
 use holdfast_ledger::id::ShowId;
+use holdfast_model::imports::{ImportDoubt, ImportProgress, ImportProof, ImportProposal, ImportSums};
 use serde_json::{Value, json};
 
 use super::args::{First, ImportArgs, Mark};

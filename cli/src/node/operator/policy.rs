@@ -3,10 +3,10 @@
 use axum::Json;
 use axum::extract::State;
 use axum::extract::rejection::JsonRejection;
-use holdfast_api::model::organisers::SellersName;
 use holdfast_ledger::command::{Actor, Command, Edit, Submitted};
 use holdfast_ledger::entities::{Operation, Policy, Quotas, VisitorQuotas};
 use holdfast_ledger::query;
+use holdfast_model::organisers::SellersName;
 use holdfast_raft::node::{Consistency, Node};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

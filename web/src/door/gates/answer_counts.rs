@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::questions::{AnswerValue, KindName, QuestionView, ScopeName};
+use holdfast_model::questions::{AnswerValue, KindName, QuestionView, ScopeName};
 
 use super::views::{Door, DoorTicket};
 use crate::client::error::PageError;

@@ -7,9 +7,9 @@ use axum::body::Body;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use futures_util::{StreamExt, stream};
-use holdfast_api::model::days::DayView;
-use holdfast_api::model::questions::{AnswerValue, QuestionView, ScopeName};
 use holdfast_intake::text::guard_formula;
+use holdfast_model::days::DayView;
+use holdfast_model::questions::{AnswerValue, QuestionView, ScopeName};
 use http::header;
 
 use super::views::{Door, DoorTicket};

@@ -1,9 +1,9 @@
 //! A door, its guests and its conflicts as the API returns them, and the texts for a rejected ticket.
 
-use holdfast_api::model::days::DayView;
-use holdfast_api::model::gates::{DayAdmission, HeldAddOn};
-use holdfast_api::model::questions::{AnswerValue, GuestAnswer};
 use holdfast_language::t;
+use holdfast_model::days::DayView;
+use holdfast_model::gates::{DayAdmission, HeldAddOn};
+use holdfast_model::questions::{AnswerValue, GuestAnswer};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -52,7 +52,7 @@ pub fn routes() -> PageRoutes {
 
 /// Lists the emails that the daily limit has kept from an order's buyer.
 fn withheld_emails(order: &crate::ui::views::Order) -> String {
-    use holdfast_api::model::orders::EmailKind;
+    use holdfast_model::orders::EmailKind;
     let name = |kind: &EmailKind| match kind {
         EmailKind::Tickets => "the tickets",
         EmailKind::Cancellation => "the cancellation",

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_api::model::operator::accounts::AccountView;
 use holdfast_ledger::id::UserId;
+use holdfast_model::operator::accounts::AccountView;
 
 use crate::client::error::PageError;
 use crate::ui::views::Order;

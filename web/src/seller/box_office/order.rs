@@ -4,10 +4,10 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::deliveries::DeliveryHoldName;
-use holdfast_api::model::refunds::RefundView;
 use holdfast_events::wire::refunds::{RefundChannel, RefundHold};
 use holdfast_language::Locale;
+use holdfast_model::deliveries::DeliveryHoldName;
+use holdfast_model::refunds::RefundView;
 use http::Uri;
 
 use super::operator_details::OperatorDetails;

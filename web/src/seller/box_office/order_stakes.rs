@@ -1,6 +1,6 @@
 //! The tickets and the money that the forms of an order act on, as values of their field `shown`.
 
-use holdfast_api::model::refunds::RefundView;
+use holdfast_model::refunds::RefundView;
 
 use super::order_path::OrderPath;
 use super::order_reading::VisibleOrder;

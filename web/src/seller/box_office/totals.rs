@@ -7,9 +7,9 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
 use futures_util::future::try_join_all;
-use holdfast_api::model::box_office::{TillView, TotalsView};
 use holdfast_events::wire::refunds::IssueMethod;
 use holdfast_intake::moment::{self, Expected, Zone};
+use holdfast_model::box_office::{TillView, TotalsView};
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 

@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::jobs::{JobView, JobsView, KindView, StatusView, SumsView};
+use holdfast_model::jobs::{JobView, JobsView, KindView, StatusView, SumsView};
 
 use super::shared::{home, is_own, managed, people};
 use crate::client::error::PageError;

@@ -4,8 +4,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::jobs::DryRun;
 use holdfast_intake::moment::{self, Zone};
+use holdfast_model::jobs::DryRun;
 use http::StatusCode;
 use serde_json::{Value, json};
 

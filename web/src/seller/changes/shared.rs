@@ -1,7 +1,7 @@
 //! What the pages about a show's changes share: who may open them, and the result of a dry run.
 
 use axum::response::Response;
-use holdfast_api::model::jobs::DryRun;
+use holdfast_model::jobs::DryRun;
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;

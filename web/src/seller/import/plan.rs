@@ -9,9 +9,9 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use holdfast_api::model::plans::{CategorySeats, Progress};
 use holdfast_intake::file::ENCODINGS;
 use holdfast_intake::plan::Segment;
+use holdfast_model::plans::{CategorySeats, Progress};
 use http::StatusCode;
 use serde_json::{Value, json};
 

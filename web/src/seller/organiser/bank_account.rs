@@ -2,8 +2,8 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::bank_transfers::OwnBankAccountView;
 use holdfast_events::bank_reference::in_groups;
+use holdfast_model::bank_transfers::OwnBankAccountView;
 use http::Uri;
 use serde_json::json;
 

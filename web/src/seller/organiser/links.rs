@@ -4,7 +4,7 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
-use holdfast_api::model::organisers::MembershipView;
+use holdfast_model::organisers::MembershipView;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::json;

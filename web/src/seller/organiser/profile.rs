@@ -2,8 +2,8 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::organisers::{LogoView, ProfileView};
 use holdfast_ledger::entities::Permission;
+use holdfast_model::organisers::{LogoView, ProfileView};
 use http::{StatusCode, Uri};
 use serde_json::json;
 

@@ -3,9 +3,9 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::gates::ComingGate;
-use holdfast_api::model::organisers::StaffView;
 use holdfast_ledger::entities::Permission;
+use holdfast_model::gates::ComingGate;
+use holdfast_model::organisers::StaffView;
 use serde_json::json;
 
 use super::staff::{PATH, ended};

@@ -2,9 +2,9 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::gates::ComingGate;
-use holdfast_api::model::organisers::{StaffStatusName, StaffView};
 use holdfast_ledger::entities::Permission;
+use holdfast_model::gates::ComingGate;
+use holdfast_model::organisers::{StaffStatusName, StaffView};
 use http::{StatusCode, Uri};
 use serde_json::json;
 

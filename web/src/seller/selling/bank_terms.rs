@@ -1,7 +1,7 @@
 //! The fields for a show's bank transfers, and the hints for an organiser whose buyers could not pay.
 
-use holdfast_api::model::bank_transfers::{BankObstacleName, OwnBankAccountView};
 use holdfast_ledger::entities::BankTerms;
+use holdfast_model::bank_transfers::{BankObstacleName, OwnBankAccountView};
 use serde_json::{Value, json};
 
 use crate::client::error::PageError;

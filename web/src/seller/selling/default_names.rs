@@ -1,7 +1,7 @@
 //! The names that tickets get if their organiser types none. Buyers read them, so they have the organiser's language.
 
-use holdfast_api::model::organisers::ProfileView;
 use holdfast_language::{Locale, t};
+use holdfast_model::organisers::ProfileView;
 
 use crate::ui::visit::Visit;
 

@@ -1,8 +1,8 @@
 //! The forms of a discount. Their fields end with its id, which is empty for a new one.
 
-use holdfast_api::model::discounts::DiscountView;
 use holdfast_intake::moment;
 use holdfast_ledger::identity::normalised;
+use holdfast_model::discounts::DiscountView;
 use serde_json::{Value, json};
 
 use super::category::{price_in, quantity_in};

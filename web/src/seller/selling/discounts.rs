@@ -3,11 +3,11 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
-use holdfast_api::model::discounts::{CodeView, DiscountView};
 use holdfast_intake::moment;
 use holdfast_intake::text::guard_formula;
 use holdfast_language::sentence;
 use holdfast_ledger::identity::normalised;
+use holdfast_model::discounts::{CodeView, DiscountView};
 use http::{Uri, header};
 use serde_json::json;
 

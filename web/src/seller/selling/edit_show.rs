@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::bank_transfers::OwnBankAccountView;
+use holdfast_model::bank_transfers::OwnBankAccountView;
 use http::Uri;
 use serde_json::Value;
 

@@ -3,10 +3,10 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::shows::MovedSeats;
 use holdfast_intake::seats;
 use holdfast_language::sentence;
 use holdfast_ledger::identity::normalised;
+use holdfast_model::shows::MovedSeats;
 use serde_json::json;
 
 use super::all_dates::{self, AllDates};

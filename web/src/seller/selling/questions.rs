@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::questions::{KindName, QuestionView, ScopeName};
 use holdfast_ledger::limits::QUESTIONS_MAX;
+use holdfast_model::questions::{KindName, QuestionView, ScopeName};
 use http::Uri;
 use serde_json::{Value, json};
 

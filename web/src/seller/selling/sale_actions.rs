@@ -1,7 +1,7 @@
 //! The buttons of "Sales" for loose tickets. A rejection shows its reason on the error page.
 
 use axum::response::Response;
-use holdfast_api::model::refunds::SaleRefundView;
+use holdfast_model::refunds::SaleRefundView;
 use http::Uri;
 use serde_json::json;
 

@@ -6,11 +6,11 @@ use std::borrow::Cow;
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::deliveries::DeliveriesView;
-use holdfast_api::model::sales::{CauseView, SaleView};
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::text::guard_formula;
+use holdfast_model::deliveries::DeliveriesView;
+use holdfast_model::sales::{CauseView, SaleView};
 use http::Uri;
 
 use super::sales_totals::Totals;

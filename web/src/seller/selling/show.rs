@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::imports::EarlierImport;
-use holdfast_api::model::organisers::ProfileView;
 use holdfast_ledger::entities::Permission;
+use holdfast_model::imports::EarlierImport;
+use holdfast_model::organisers::ProfileView;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};
 

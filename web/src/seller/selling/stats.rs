@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_api::model::takings::ShowMoneyView;
 use holdfast_ledger::entities::Permission;
+use holdfast_model::takings::ShowMoneyView;
 use serde::Deserialize;
 
 use super::chart::Chart;

@@ -1,7 +1,7 @@
 //! The things that wait for a seller, which their first page lists. The page works without those that cannot be read.
 
-use holdfast_api::model::deliveries::DeliveriesView;
-use holdfast_api::model::payouts::{BalanceView, PayoutAccountStatus, PayoutAccountView};
+use holdfast_model::deliveries::DeliveriesView;
+use holdfast_model::payouts::{BalanceView, PayoutAccountStatus, PayoutAccountView};
 
 use crate::seller::refund_requests;
 use crate::ui::money;

@@ -3,10 +3,10 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
-use holdfast_api::model::seat_maps::MapView;
 use holdfast_intake::plan::layout::{Bounds, Layout};
 use holdfast_intake::text::guard_formula;
 use holdfast_ledger::entities::Point;
+use holdfast_model::seat_maps::MapView;
 use http::{Uri, header};
 use serde_json::json;
 

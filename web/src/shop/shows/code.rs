@@ -10,9 +10,9 @@ use std::sync::Arc;
 use axum::extract::Query;
 use cookie::time::Duration;
 use holdfast_api::for_pages::cookies;
-use holdfast_api::model::prices::PriceClosed;
 use holdfast_language::t;
 use holdfast_ledger::entities::Permission;
+use holdfast_model::prices::PriceClosed;
 use http::{StatusCode, Uri};
 use percent_encoding::percent_decode_str;
 

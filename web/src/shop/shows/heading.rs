@@ -1,7 +1,7 @@
 //! What every show's page says about the show: picture, name, date, venue, description, other dates and
 //! resale offers.
 
-use holdfast_api::model::organisers::LogoView;
+use holdfast_model::organisers::LogoView;
 
 use super::dates;
 use crate::client::api::encoded;

@@ -3,8 +3,8 @@
 //! Prices that follow one another, such as early bird, advance and the standard one, are *steps*. They are one kind,
 //! whose amounts the ledger has chosen.
 
-use holdfast_api::model::prices::PriceClosed;
 use holdfast_language::t;
+use holdfast_model::prices::PriceClosed;
 use serde_json::{Value, json};
 
 use super::code::{BuyersShow, CODE};

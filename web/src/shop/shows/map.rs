@@ -7,9 +7,9 @@ use std::sync::Arc;
 use askama::Template;
 use askama::filters::{Html, escape};
 use holdfast_api::for_pages::contested;
-use holdfast_api::model::seat_maps::{MapView, VenuePictureView};
 use holdfast_language::t;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
+use holdfast_model::seat_maps::{MapView, VenuePictureView};
 
 use super::drawn_seats::{DrawnSeat, DrawnSeats, Seats};
 use super::groups::price_minor;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use holdfast_api::model::seat_maps::MapView;
 use holdfast_intake::plan::Segment as Planned;
+use holdfast_model::seat_maps::MapView;
 
 use super::legend::Legend;
 use super::map::SeatMap;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_api::model::seat_maps::OutlineView;
 use holdfast_intake::plan::layout::Bounds;
 use holdfast_language::t;
 use holdfast_ledger::entities::Point;
+use holdfast_model::seat_maps::OutlineView;
 
 use super::legend::Legend;
 use super::plan_cache::SectionStock;

@@ -1,9 +1,9 @@
 //! The seats of a seat map in pixels, page by page. [`Layout`] decides where they are.
 
-use holdfast_api::model::seat_maps::PositionView;
 use holdfast_intake::plan::Front;
 use holdfast_intake::plan::layout::{Bounds, Layout, Line};
 use holdfast_ledger::entities::Point;
+use holdfast_model::seat_maps::PositionView;
 use serde::Deserialize;
 use xxhash_rust::xxh3::Xxh3;
 

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use holdfast_api::model::seat_maps::MapView;
+use holdfast_model::seat_maps::MapView;
 use serde::Deserialize;
 
 use super::plan::{Plan, Segment};

@@ -1,8 +1,8 @@
 //! The days of a show, and the categories that admit on some of them or share a capacity.
 
-use holdfast_api::model::days::DayView;
 use holdfast_intake::display;
 use holdfast_language::t;
+use holdfast_model::days::DayView;
 
 use super::show::{Category, Show};
 use crate::ui::money::Count;

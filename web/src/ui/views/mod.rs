@@ -30,9 +30,9 @@ pub use seat::{Counted, Seat, SeatExt, when_of};
 pub use show::{Category, Closed, Counts, Show, ShowList, Waiting, WaitingExt};
 pub use ticket::Ticket;
 
-use holdfast_api::model::tickets::ChangeView;
 use holdfast_language::t;
 use holdfast_ledger::event::EventType;
+use holdfast_model::tickets::ChangeView;
 use serde::Deserialize;
 
 use super::when;

@@ -1,6 +1,6 @@
 //! A price other than a category's standard one, with its rules.
 
-use holdfast_api::model::prices::{NamedPriceView, PriceClosed};
+use holdfast_model::prices::{NamedPriceView, PriceClosed};
 
 use crate::ui::money::Amount;
 use crate::ui::when::Moment;

@@ -1,8 +1,8 @@
 //! A payment as operators see it, with its problems and their remedies.
 
-use holdfast_api::model::payments::OpenPaymentView;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::entities::{LOST_IN_RESTORE, NEVER_PAID, PRICE_FAULTS, WON_AFTER_ALL};
+use holdfast_model::payments::OpenPaymentView;
 
 use crate::ui::money::AmountExt;
 use crate::ui::when;

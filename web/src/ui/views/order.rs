@@ -1,11 +1,11 @@
 //! Orders and payments, as the API returns them.
 
-use holdfast_api::model::orders::{LineView, OrderView, SeenTicket};
-use holdfast_api::model::payments::PaymentView;
-use holdfast_api::model::refunds::RefundRequestView;
 use holdfast_events::wire::refunds::{IssueMethod, RefundState};
 use holdfast_events::wire::types::{CancelReason, OrderStatus, RefundStatus};
 use holdfast_language::t;
+use holdfast_model::orders::{LineView, OrderView, SeenTicket};
+use holdfast_model::payments::PaymentView;
+use holdfast_model::refunds::RefundRequestView;
 
 use super::{BankTransferExt, Counted, Seat, SeatExt, in_one_line, order_number, seats_label, when_of};
 use crate::ui::money::{self, Amount, AmountExt};

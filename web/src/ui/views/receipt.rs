@@ -1,14 +1,12 @@
 //! Receipts, credit notes and payment requests, as the API returns them.
 
-use holdfast_api::model::bank_transfers::PaymentRequestView;
-use holdfast_api::model::bookings::{
-    BookingLineView, CustomerLineView, IssuerView, RateView, ReceiptKind, ReceiptView,
-};
 use holdfast_events::wire::name;
 use holdfast_intake::display::days_with_year;
 use holdfast_language::Locale;
 use holdfast_language::t;
 use holdfast_ledger::money::Currency;
+use holdfast_model::bank_transfers::PaymentRequestView;
+use holdfast_model::bookings::{BookingLineView, CustomerLineView, IssuerView, RateView, ReceiptKind, ReceiptView};
 use holdfast_printing::bank_transfer::{Account, Instructions};
 use holdfast_printing::receipt::{CustomerLine, Line, Receipt};
 

@@ -1,10 +1,10 @@
 //! The refunds of an order, as the API returns them.
 
-use holdfast_api::model::refunds::RefundView;
 use holdfast_events::wire::refunds::{IssueMethod, RefundChannel, RefundHold, RefundReason, RefundState};
 use holdfast_language::t;
 use holdfast_ledger::entities::awaits_decision;
 use holdfast_ledger::id::TicketId;
+use holdfast_model::refunds::RefundView;
 
 use super::order::{Line, Order};
 use super::{BankTransferExt, LineExt, OrderExt, RefundRequestExt, SeatExt};

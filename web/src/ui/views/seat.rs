@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_api::model::line_category::LineCategory;
-use holdfast_api::model::seat::SeatView;
 use holdfast_intake::display::{category_kind, kind_with_days, ticket_kind};
 use holdfast_intake::moment::Zone;
 use holdfast_language::t;
+use holdfast_model::line_category::LineCategory;
+use holdfast_model::seat::SeatView;
 
 use super::days::days_label;
 use super::labels::{event_label, in_one_line, place_beside, seat_label};

@@ -3,15 +3,15 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use holdfast_api::model::bank_transfers::{BankObstacleName, BankTermsView};
-use holdfast_api::model::days::DayView;
-use holdfast_api::model::discounts::ShowDiscountView;
-use holdfast_api::model::prices::CurrentPriceView;
-use holdfast_api::model::questions::QuestionView;
-use holdfast_api::model::shows::{CategoryView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView};
 use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
 use holdfast_language::t;
 use holdfast_ledger::entities::BUYER_NAME_ID;
+use holdfast_model::bank_transfers::{BankObstacleName, BankTermsView};
+use holdfast_model::days::DayView;
+use holdfast_model::discounts::ShowDiscountView;
+use holdfast_model::prices::CurrentPriceView;
+use holdfast_model::questions::QuestionView;
+use holdfast_model::shows::{CategoryView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -176,7 +176,7 @@ pub struct Show {
     pub was: Option<FormerDate>,
     pub organiser_name: String,
     /// The organiser's profile. Lists do not have it.
-    pub seller: Option<holdfast_api::model::organisers::SellerView>,
+    pub seller: Option<holdfast_model::organisers::SellerView>,
     pub time_zone: Option<String>,
     pub starts_at: Moment,
     pub doors_at: Option<Moment>,

@@ -1,7 +1,7 @@
 //! The rows of a statement, as sellers and operators read them.
 
-use holdfast_api::model::payouts::StatementRowView;
 use holdfast_ledger::entities::StatementKind;
+use holdfast_model::payouts::StatementRowView;
 
 pub trait StatementRowExt {
     fn label(&self) -> &'static str;

@@ -1,6 +1,6 @@
 //! Sums of sales, as the API returns them.
 
-use holdfast_api::model::takings::TakingsView;
+use holdfast_model::takings::TakingsView;
 
 use crate::ui::money;
 

@@ -1,10 +1,10 @@
 //! Tickets, as the API returns them.
 
-use holdfast_api::model::days::DaysView;
-use holdfast_api::model::tickets::TicketView;
 use holdfast_events::wire::types::TicketStatus;
 use holdfast_intake::display::kind_with_days;
 use holdfast_language::t;
+use holdfast_model::days::DaysView;
+use holdfast_model::tickets::TicketView;
 use serde::Deserialize;
 
 use super::days::days_label;

@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
-use holdfast_api::model::bookings::ReceiptView;
 use holdfast_language::t;
+use holdfast_model::bookings::ReceiptView;
 use holdfast_printing::receipt::Receipt;
 use http::Uri;
 use serde::Deserialize;

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use holdfast_api::for_pages::CalendarKey;
-use holdfast_api::model::days::DayView;
 use holdfast_intake::display::ShowNotes;
 use holdfast_language::Locale;
+use holdfast_model::days::DayView;
 use holdfast_printing::{calendar, pdf};
 use http::header;
 

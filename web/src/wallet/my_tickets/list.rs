@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::users::GuestOrdersView;
+use holdfast_model::users::GuestOrdersView;
 
 use super::wallet::Wallet;
 use crate::client::error::PageError;

@@ -4,10 +4,10 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::refunds::RefundView;
-use holdfast_api::model::whole_order::OrderEmail;
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_language::t;
+use holdfast_model::refunds::RefundView;
+use holdfast_model::whole_order::OrderEmail;
 
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;

@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
-use holdfast_api::model::transfers::{Role, Status};
+use holdfast_model::transfers::{Role, Status};
 use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde::Deserialize;

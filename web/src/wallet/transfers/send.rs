@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::model::transfers::Status;
 use holdfast_language::t;
+use holdfast_model::transfers::Status;
 use http::{StatusCode, Uri};
 use serde_json::json;
 

@@ -1,6 +1,6 @@
 //! Held tickets and transfers, as the API returns them.
 
-use holdfast_api::model::transfers::{OfferedTicket, TransferView};
+use holdfast_model::transfers::{OfferedTicket, TransferView};
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;

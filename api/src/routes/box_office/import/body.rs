@@ -8,11 +8,11 @@ use holdfast_intake::price::DecimalMark;
 use holdfast_intake::sales::{self, Field, Options, Run, SalesList, Status, Topic};
 use holdfast_intake::text::tidy;
 use holdfast_ledger::entities::ImportFile;
+use holdfast_model::choices;
 use serde::de::DeserializeOwned;
 
 use super::earlier::file_of_id;
 use crate::routes::shows::plan::source::decoded;
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 

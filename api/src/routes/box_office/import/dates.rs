@@ -9,10 +9,10 @@ use holdfast_ledger::id::ShowId;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::outcome::{Closed, Refusal};
 use holdfast_ledger::query;
+use holdfast_model::imports::ImportedDate;
 use holdfast_raft::node::Consistency;
 
 use crate::app::{App, Ledger};
-use crate::model::imports::ImportedDate;
 use crate::wire::error::{ApiError, refused};
 
 /// The most dates of a production that a file can name.

@@ -1,10 +1,10 @@
 //! The doubts about a list of sales, which stop its import until the request answers them.
 
 use holdfast_intake::sales::{Doubt, Topic};
+use holdfast_model::imports::ImportDoubt;
 use http::StatusCode;
 
 use super::proof::proposal;
-use crate::model::imports::ImportDoubt;
 use crate::wire::error::{ApiError, FieldError};
 
 pub fn view(doubt: &Doubt) -> ImportDoubt {

@@ -6,6 +6,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{ImportFile, Permission};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::query;
+use holdfast_model::imports::EarlierImport;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 
@@ -13,7 +14,6 @@ use super::super::view::permitted;
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
 use crate::extract::session::Caller;
-use crate::model::imports::EarlierImport;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;

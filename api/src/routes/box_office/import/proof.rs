@@ -1,9 +1,9 @@
 //! Compares a list of sales with the two facts that its organiser knows: the number of tickets, and one barcode.
 
 use holdfast_intake::sales::{Explanations, Proposal};
+use holdfast_model::imports::{ImportProof, ImportProposal};
 use http::StatusCode;
 
-use crate::model::imports::{ImportProof, ImportProposal};
 use crate::wire::error::{ApiError, FieldError};
 
 /// The most columns that a message names.

@@ -11,13 +11,13 @@ use holdfast_ledger::id::{CategoryId, OrderId, ShowId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, FileTicket, TicketUse};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::imports::{ImportProgress, ImportSums, ImportedDate, KeptReason, KeptTicket};
 use holdfast_raft::node::Consistency;
 
 use super::batches::{BATCH_TICKETS, Batch};
 use super::dates;
 use super::places::Places;
 use crate::app::{App, Ledger};
-use crate::model::imports::{ImportProgress, ImportSums, ImportedDate, KeptReason, KeptTicket};
 use crate::wire::error::ApiError;
 
 /// The most tickets that a response names as kept.

@@ -9,9 +9,9 @@ use holdfast_intake::file::columns::Column;
 use holdfast_intake::plan::{self, Options, Plan};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::money::Currency;
+use holdfast_model::choices;
 
 use super::faults;
-use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
 use crate::wire::shapes::EntityId;

@@ -7,11 +7,9 @@ mod reading;
 use askama::Template;
 use axum::extract::{Path, State};
 use axum::response::Response;
-use holdfast_api::model::imports::{
-    EarlierImport, ImportDoubt, ImportProgress, ImportProof, ImportProposal, ImportedLine,
-};
 use holdfast_intake::sales::Topic;
 use holdfast_ledger::entities::Permission;
+use holdfast_model::imports::{EarlierImport, ImportDoubt, ImportProgress, ImportProof, ImportProposal, ImportedLine};
 use http::StatusCode;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;

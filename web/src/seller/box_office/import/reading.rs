@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_api::model::imports::ImportProposal;
 use holdfast_intake::ParseError;
 use holdfast_intake::file::Limits;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::sales::{Field, OTHER_WORDS, Options, Status, Table, Topic};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::money::Currency;
+use holdfast_model::imports::ImportProposal;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 

@@ -4,7 +4,7 @@
 //! deleted again.
 
 use holdfast_api::for_pages::IDEMPOTENCY_REPLAYED;
-use holdfast_api::model::plans::Progress;
+use holdfast_model::plans::Progress;
 use serde_json::Value;
 
 use crate::client::api::Api;

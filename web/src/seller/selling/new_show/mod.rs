@@ -16,10 +16,10 @@ use axum::response::Response;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use holdfast_api::for_pages::transcode;
-use holdfast_api::model::bank_transfers::OwnBankAccountView;
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::PICTURE_LARGE_BYTES_MAX;
+use holdfast_model::bank_transfers::OwnBankAccountView;
 use http::{HeaderMap, Uri};
 use serde_json::{Value, json};
 

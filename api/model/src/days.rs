@@ -1,0 +1,62 @@
+//! The days of a show, and those on which a ticket admits.
+
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_intake::moment::Zone;
+use holdfast_ledger::entities::{DaySpan, Ticket};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// One day of a show. A new day begins at 05:00 at the venue.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = Day)]
+#[serde(rename_all = "camelCase")]
+pub struct DayView {
+    /// The day on which the show starts is 1.
+    pub number: u32,
+    /// Its date at the venue, such as `2031-07-05`.
+    pub date: String,
+    pub starts_at: Rfc3339,
+    /// Absent if the show has no end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ends_at: Option<Rfc3339>,
+}
+
+impl DayView {
+    pub fn of_spans(spans: &[DaySpan], zone: impl Fn() -> Zone) -> Vec<DayView> {
+        let view = |span: &DaySpan| DayView {
+            number: span.number,
+            date: zone().field(span.date_ms).and_then(|time| Some(time.split_once('T')?.0.into())).unwrap_or_default(),
+            starts_at: rfc3339(span.starts_ms),
+            ends_at: span.ends_ms.map(rfc3339),
+        };
+        spans.iter().map(view).collect()
+    }
+}
+
+/// The days on which a ticket admits.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[schema(as = Days)]
+#[serde(rename_all = "camelCase")]
+pub struct DaysView {
+    /// The numbers of the show's days on which it admits. Absent for all days, and empty for an add-on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub days: Option<Vec<u32>>,
+    /// The dates and times of those days.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub day_times: Vec<DayView>,
+}
+
+impl DaysView {
+    pub fn of(ticket: &Ticket) -> DaysView {
+        let zone = || ticket.timing.zone.as_deref().and_then(|name| Zone::read(name).ok()).unwrap_or_else(Zone::utc);
+        DaysView {
+            days: ticket.tagged.days.map(|days| days.numbers().collect()),
+            day_times: DayView::of_spans(&ticket.day_spans, zone),
+        }
+    }
+
+    pub fn is_add_on(&self) -> bool {
+        self.days.as_ref().is_some_and(Vec::is_empty)
+    }
+}

@@ -1,0 +1,117 @@
+//! Changes of a show: what one would affect, and the progress of its jobs.
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::shapes::{CurrencyCode, EntityId};
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_ledger::id::{JobId, OrderId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// A sum of money.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = DryRunSum)]
+#[serde(rename_all = "camelCase")]
+pub struct Sum {
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub amount: Price,
+    pub amount_minor: u64,
+}
+
+/// What a cancellation or a move would affect.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DryRun {
+    /// The number of paid orders.
+    pub orders: usize,
+    /// The ids of all those orders.
+    #[schema(value_type = Vec<EntityId>)]
+    pub order_ids: Vec<OrderId>,
+    /// The number of sold tickets that somebody holds.
+    pub tickets: usize,
+    /// The number of tickets that count as sold, also while they are being refunded. A cancellation can expect it.
+    pub sold_tickets: u32,
+    /// The number of payers and holders. Each gets one email.
+    pub people: usize,
+    /// The number of tickets in unpaid orders. A cancellation ends these, and after a move their buyers see the change.
+    pub locked_tickets: u32,
+    /// What a cancellation refunds, or what payers may reclaim after a move.
+    pub amounts: Vec<Sum>,
+    /// For a move, the deadline for those refund requests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refunds_end_at: Option<Rfc3339>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = JobKind)]
+#[serde(rename_all = "snake_case")]
+pub enum KindView {
+    Cancellation,
+    Move,
+    Message,
+    Reminder,
+}
+
+/// `superseded`: a later move or the cancellation came before the job had notified everybody.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = JobStatus)]
+#[serde(rename_all = "snake_case")]
+pub enum StatusView {
+    Running,
+    Done,
+    Superseded,
+}
+
+/// The work that follows a cancellation, a move, a message or a reminder. The refunds of a cancellation continue after
+/// its job is done.
+#[serde_with::skip_serializing_none]
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Job)]
+#[serde(rename_all = "camelCase")]
+pub struct JobView {
+    #[schema(value_type = EntityId)]
+    pub id: JobId,
+    pub kind: KindView,
+    pub status: StatusView,
+    pub message: Option<String>,
+    /// The number of sold tickets, and of those that the job has handled.
+    pub tickets: u32,
+    pub tickets_done: u32,
+    /// The number of payers and holders found so far, and of those whose email has been queued.
+    pub people: u32,
+    pub notices: u32,
+    pub created_at: Rfc3339,
+    pub finished_at: Option<Rfc3339>,
+}
+
+/// A number of refunds, and their amount.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = JobRefundSum)]
+#[serde(rename_all = "camelCase")]
+pub struct SumView {
+    pub refunds: u64,
+    pub amount: Price,
+    pub amount_minor: u64,
+}
+
+/// All refunds of a show in one currency, whatever their reason.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = JobRefundSums)]
+pub struct SumsView {
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub owed: SumView,
+    pub pending: SumView,
+    pub done: SumView,
+    pub failed: SumView,
+}
+
+/// The progress of a show's changes.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ShowJobs)]
+pub struct JobsView {
+    /// All jobs, newest first.
+    pub jobs: Vec<JobView>,
+    pub refunds: Vec<SumsView>,
+}

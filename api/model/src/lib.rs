@@ -1,0 +1,38 @@
+//! The bodies of the API's responses. One type is a body, its schema and what a client parses, so a client that
+//! expects another field does not compile.
+//!
+//! A route borrows strings from the ledger's rows, and a page gets owned ones: `OrderView<'static>`. The functions that
+//! build a body are next to its route. A member that a response may omit must be an `Option` or have `default`. A price
+//! cannot be parsed inside a flattened struct, because serde buffers those and a price is read from the raw text.
+
+pub mod bank_transfers;
+pub mod bookings;
+pub mod box_office;
+pub mod choices;
+pub mod days;
+pub mod deliveries;
+pub mod discounts;
+pub mod gates;
+pub mod held;
+pub mod imports;
+pub mod jobs;
+pub mod line_category;
+pub mod operator;
+pub mod orders;
+pub mod organisers;
+pub mod payments;
+pub mod payouts;
+pub mod plans;
+pub mod prices;
+pub mod questions;
+pub mod refunds;
+pub mod sales;
+pub mod seat;
+pub mod seat_maps;
+pub mod shows;
+pub mod statuses;
+pub mod takings;
+pub mod tickets;
+pub mod transfers;
+pub mod users;
+pub mod whole_order;

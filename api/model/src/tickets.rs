@@ -1,0 +1,108 @@
+//! Tickets and their histories.
+
+use std::borrow::Cow;
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::shapes::{CurrencyCode, EntityId};
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_events::wire::types::TicketStatus;
+use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::days::DayView;
+use crate::payouts::DeliveryName;
+use crate::statuses;
+
+/// A ticket.
+#[serde_with::skip_serializing_none]
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Ticket)]
+#[serde(rename_all = "camelCase")]
+pub struct TicketView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: TicketId,
+    pub title: Cow<'a, str>,
+    pub price: Price,
+    #[schema(value_type = EntityId)]
+    pub user_id: UserId,
+    pub version: u64,
+    #[schema(value_type = Option<EntityId>)]
+    pub order_id: Option<OrderId>,
+    /// `available`, `locked`, `offered` to the next in line, `sold` or `withdrawn`.
+    #[schema(value_type = statuses::TicketStatus)]
+    pub status: TicketStatus,
+    /// Buyers in the line for it.
+    pub line_length: u32,
+    /// The end of the current lock or offer, unless it is extended. Omitted in lists.
+    pub reserved_until: Option<Rfc3339>,
+    /// The seconds until then, by ledger time.
+    pub reserved_for_seconds: Option<u64>,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub price_version: u64,
+    /// The version at the last correction of a sold ticket's details; 0 without one.
+    pub details_version: u64,
+    pub next_price: Option<Price>,
+    /// The seller's own id of the ticket. Only the seller sees it.
+    pub external_id: Option<Cow<'a, str>>,
+    /// Absent if the ticket has no event name or no start.
+    #[schema(value_type = Option<EntityId>)]
+    pub show_id: Option<ShowId>,
+    /// Present for the tickets of organised shows.
+    #[schema(value_type = Option<EntityId>)]
+    pub category_id: Option<CategoryId>,
+    /// The reseller's ticket, if this one was listed in a resale. `userId` is the seller of both.
+    #[schema(value_type = Option<EntityId>)]
+    pub resale_of: Option<TicketId>,
+    /// The ticket that has taken this one's seat in a resale. This one is retired permanently.
+    #[schema(value_type = Option<EntityId>)]
+    pub resold_as: Option<TicketId>,
+    /// `true`: nobody can buy the ticket, because its seller is banned or erased. Only `GET` of one ticket has it.
+    pub seller_gone: Option<bool>,
+    pub event_name: Option<Cow<'a, str>>,
+    pub venue: Option<Cow<'a, str>>,
+    pub section: Option<Cow<'a, str>>,
+    pub row: Option<Cow<'a, str>>,
+    pub seat: Option<Cow<'a, str>>,
+    pub starts_at: Option<Rfc3339>,
+    pub sale_ends_at: Option<Rfc3339>,
+    /// The numbers of its show's days on which it admits. Absent for all days, and empty for an add-on.
+    pub days: Option<Vec<u32>>,
+    /// The dates and times of those days.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub day_times: Vec<DayView>,
+    /// The IANA name of the venue's time zone.
+    pub time_zone: Option<Cow<'a, str>>,
+    /// `true`: the ticket stays on sale after its event has begun.
+    pub sells_after_start: Option<bool>,
+    /// `true`: nobody can lock the ticket any more. `saleEndsAt` has passed, or the event has begun.
+    pub sale_ended: Option<bool>,
+    /// `true`: the ticket is off sale because it was refunded.
+    pub refunded: Option<bool>,
+    pub created_at: Rfc3339,
+    /// Absent for a ticket of an organised show.
+    pub delivery: Option<DeliveryName>,
+}
+
+/// One change of an entity.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = Change)]
+#[serde(rename_all = "camelCase")]
+pub struct ChangeView {
+    pub version: u64,
+    pub event: Cow<'static, str>,
+    pub log_index: u64,
+    pub time: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub order_id: Option<OrderId>,
+}
+
+/// Whether the caller watches a ticket.
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct Watching {
+    pub watching: bool,
+}
