@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 use crate::bookings::{BookingLineView, CustomerLineView, IssuerView, RateView};
 
 /// The account to which buyers transfer.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BankAccount)]
 pub struct BankAccountView {
     pub holder: String,
@@ -58,7 +58,7 @@ pub struct BankOfferView {
 
 /// The bank transfer by which an order is paid, or was to be paid.
 #[serde_with::skip_serializing_none]
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BankTransfer)]
 #[serde(rename_all = "camelCase")]
 pub struct BankTransferView {
@@ -75,7 +75,7 @@ pub struct BankTransferView {
 }
 
 /// The request to pay an order by bank transfer, as it is now. It is no invoice, and has no number of its own.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = PaymentRequest)]
 #[serde(rename_all = "camelCase")]
 pub struct PaymentRequestView {

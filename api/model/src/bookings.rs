@@ -14,10 +14,11 @@ use crate::seat::SeatView;
 
 /// A receipt or a credit note. Its amounts are positive, and never change.
 #[serde_with::skip_serializing_none]
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = Receipt)]
 #[serde(rename_all = "camelCase")]
 pub struct ReceiptView {
+    #[serde(deserialize_with = "crate::unknown::as_default")]
     pub kind: ReceiptKind,
     /// `A`, and later letters after each restore from a backup.
     pub series: String,
@@ -34,6 +35,7 @@ pub struct ReceiptView {
     pub seller_id: UserId,
     /// The seller as of that day. Absent once they have erased their account.
     pub seller: Option<IssuerView>,
+    #[serde(deserialize_with = "crate::unknown::as_default")]
     pub method: MethodView,
     /// `true` if the document calls the method `card` "Online", as those from cluster version 10 on do.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -44,6 +46,7 @@ pub struct ReceiptView {
     #[schema(value_type = Option<bool>)]
     pub by_bank_transfer: bool,
     /// The cause of a credit note. A receipt has `reversal` if it cancels a credit note whose money came back.
+    #[serde(default, deserialize_with = "crate::unknown::as_some_default")]
     pub cause: Option<CauseView>,
     /// The label of the sale's receipt, in all later documents of its order and seller.
     pub corrects: Option<String>,
@@ -75,15 +78,16 @@ pub struct ReceiptView {
     pub lines: Vec<BookingLineView>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ReceiptKind {
+    #[default]
     Receipt,
     CreditNote,
 }
 
 /// An answer to a question with `onReceipt`, or the name of an order on invoice.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ReceiptCustomerLine)]
 pub struct CustomerLineView {
     /// The label that the question had then. Absent for the name.
@@ -93,7 +97,7 @@ pub struct CustomerLineView {
 }
 
 /// The customer that the seller's staff have added to an issued receipt.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ReceiptCorrection)]
 #[serde(rename_all = "camelCase")]
 pub struct CorrectionView {
@@ -102,7 +106,7 @@ pub struct CorrectionView {
 }
 
 /// The seller on a receipt. Members that the profile lacked are empty.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ReceiptSeller)]
 #[serde(rename_all = "camelCase")]
 pub struct IssuerView {
@@ -116,7 +120,7 @@ pub struct IssuerView {
 }
 
 /// The sums of one tax rate.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ReceiptRate)]
 #[serde(rename_all = "camelCase")]
 pub struct RateView {
@@ -129,7 +133,7 @@ pub struct RateView {
 
 /// Only `card` passes through the payment provider. `free` is a buyer's own order that cost nothing, and `manual` a
 /// refund of a card payment that was paid in another way. `external` is the organiser's own payment provider.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BookingMethod)]
 #[serde(rename_all = "snake_case")]
 pub enum MethodView {
@@ -141,13 +145,17 @@ pub enum MethodView {
     Free,
     Manual,
     External,
+    /// A method that only a newer node knows.
+    #[default]
+    #[serde(skip)]
+    Unknown,
 }
 
 holdfast_events::same_variants!(BookingMethod => MethodView: Card, Cash, Terminal, Invoice, Complimentary, Free, Manual, External);
 
 /// One ticket's part of a booking.
 #[serde_with::skip_serializing_none]
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BookingLine)]
 #[serde(rename_all = "camelCase")]
 pub struct BookingLineView {

@@ -6,8 +6,11 @@ use holdfast_ledger::entities::{DaySpan, Ticket};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::display;
+use crate::times::ms;
+
 /// One day of a show. A new day begins at 05:00 at the venue.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = Day)]
 #[serde(rename_all = "camelCase")]
 pub struct DayView {
@@ -34,7 +37,7 @@ impl DayView {
 }
 
 /// The days on which a ticket admits.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = Days)]
 #[serde(rename_all = "camelCase")]
 pub struct DaysView {
@@ -59,4 +62,25 @@ impl DaysView {
     pub fn is_add_on(&self) -> bool {
         self.days.as_ref().is_some_and(Vec::is_empty)
     }
+}
+
+/// Names days: `Sat 5 Jul and Sun 6 Jul`.
+pub fn days_label<'a>(days: impl IntoIterator<Item = &'a DayView>) -> String {
+    display::days(days.into_iter().map(|day| (day.number, day.date.as_str())))
+}
+
+/// Like [`days_label`], but `None` if there are no days.
+pub fn named_days<'a>(days: impl IntoIterator<Item = &'a DayView>) -> Option<String> {
+    Some(days_label(days)).filter(|days| !days.is_empty())
+}
+
+/// Names the days of a show that have these numbers.
+pub fn named_days_label(all: &[DayView], numbers: &[u32]) -> String {
+    days_label(all.iter().filter(|day| numbers.contains(&day.number)))
+}
+
+/// Returns whether there are days, and all have ended.
+pub fn days_are_over<'a>(days: impl IntoIterator<Item = &'a DayView>, now_ms: u64) -> bool {
+    let end_ms = days.into_iter().last().and_then(|day| day.ends_at).map(ms);
+    end_ms.is_some_and(|end_ms| end_ms <= now_ms)
 }

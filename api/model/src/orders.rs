@@ -16,6 +16,7 @@ use crate::deliveries::DeliveryHoldName;
 use crate::line_category::LineCategory;
 use crate::refunds::{RefundRequestView, RefundView, TicketRefund};
 use crate::seat::SeatView;
+use crate::seen_ticket::SeenTicket;
 use crate::{choices, statuses};
 
 /// An email to the buyer of an order. A `change` is a move of the show, or a correction or an exchange of tickets.
@@ -40,14 +41,6 @@ impl From<OrderNews> for EmailKind {
             OrderNews::Refund => EmailKind::Refund,
         }
     }
-}
-
-/// A ticket as its buyer saw it.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-pub struct SeenTicket<'a> {
-    pub title: Cow<'a, str>,
-    #[serde(flatten)]
-    pub seat: SeatView<'a>,
 }
 
 /// One ticket of an order, as it was locked. The seat and the event are the current ones, because the seller can

@@ -53,11 +53,12 @@ impl<'de> Deserialize<'de> for SignedAmount {
 }
 
 /// How a loose ticket reaches its buyer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = Delivery)]
 #[serde(rename_all = "snake_case")]
 pub enum DeliveryName {
     /// The buyer gets the shop's code, which admits where the seller scans it.
+    #[default]
     Code,
     /// Somebody else has issued the ticket, and the seller sends it.
     Seller,
@@ -138,7 +139,7 @@ impl PayoutTermsView {
 
     /// Says how the seller is paid. `None` for the operator's own sales.
     pub fn sentence(&self) -> Option<String> {
-        (!self.own).then(|| holdfast_intake::display::payout_terms(self.enabled, &self.fee_percent, self.delay_days))
+        (!self.own).then(|| crate::display::payout_terms(self.enabled, &self.fee_percent, self.delay_days))
     }
 }
 

@@ -89,10 +89,11 @@ pub struct RefundView {
 /// `not_captured`: the money never arrived. `reversal`: a refund failed, or a lost dispute was won after all.
 /// `resale`: the buyer has resold the ticket, and the new sale brings the same amount. `overpayment`, only in bookings:
 /// money beyond the price.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = RefundCause)]
 #[serde(rename_all = "snake_case")]
 pub enum CauseView {
+    #[default]
     Refund,
     Chargeback,
     NotCaptured,

@@ -4,17 +4,23 @@ use std::borrow::Cow;
 
 use holdfast_events::wire::shapes::EntityId;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_intake::moment::Zone;
+use holdfast_language::t;
 use holdfast_ledger::entities::{Ticket, TicketDetails};
 use holdfast_ledger::id::ShowId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::days::DaysView;
+use crate::days::{DaysView, days_label};
+use crate::display::{category_kind, kind_with_days, ticket_kind};
+use crate::labels::{event_label, in_one_line, place_beside, seat_label};
+use crate::line_category::LineCategory;
 use crate::payouts::DeliveryName;
+use crate::times::{VenueTime, ms, venue_zone};
 
 /// The seat that a ticket is for, and the event.
 #[serde_with::skip_serializing_none]
-#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct SeatView<'a> {
     #[schema(value_type = Option<EntityId>)]
@@ -32,6 +38,7 @@ pub struct SeatView<'a> {
     /// The IANA name of the venue's time zone.
     pub time_zone: Option<Cow<'a, str>>,
     /// Absent for a ticket of an organised show.
+    #[serde(default, deserialize_with = "crate::unknown::as_some_default")]
     pub delivery: Option<DeliveryName>,
 }
 
@@ -62,7 +69,134 @@ impl<'a> SeatView<'a> {
         }
     }
 
+    /// Returns a seat that has only a start and a venue.
+    pub fn starting(starts_at: Option<Rfc3339>, venue: Option<String>, time_zone: Option<String>) -> SeatView<'a> {
+        SeatView { starts_at, venue: venue.map(Cow::from), time_zone: time_zone.map(Cow::from), ..SeatView::default() }
+    }
+
     pub fn is_sent_by_seller(&self) -> bool {
         self.delivery == Some(DeliveryName::Seller)
+    }
+
+    /// Says how the buyer of a loose ticket gets in.
+    pub fn delivery_note(&self) -> Option<&'static str> {
+        let sent = t!("page-seller-gets-email-address");
+        let code = t!("page-get-seller-own-code");
+        self.delivery.map(|_| if self.is_sent_by_seller() { sent } else { code })
+    }
+
+    /// Returns the time until which its show lasts, if that is after the start.
+    pub fn lasts_until_ms(&self) -> Option<u64> {
+        self.lasts_until.map(ms)
+    }
+
+    /// `Section 12, row 4, seat 7`; empty where none is given.
+    pub fn place(&self) -> String {
+        seat_label(self.section.as_deref(), self.row.as_deref(), self.seat.as_deref())
+    }
+
+    /// Returns the parts of the place that `title` does not contain.
+    pub fn place_beside(&self, title: &str) -> String {
+        place_beside(title, self.section.as_deref(), self.row.as_deref(), self.seat.as_deref())
+    }
+
+    /// Returns event and venue in one line, without the words of `title`. Empty if neither is given.
+    pub fn event_beside(&self, title: &str) -> String {
+        event_label(title, self.event_name.as_deref(), self.venue.as_deref())
+    }
+
+    /// Returns what a ticket's category and price add to the seat, such as `Reduced`, with the days that it names. A
+    /// loose ticket and an old order have that only in their title.
+    pub fn kind_in(&self, title: &str, category: &LineCategory) -> String {
+        let event = self.event_name.as_deref().unwrap_or_default();
+        let place = [&self.section, &self.row, &self.seat].map(Option::as_deref);
+        let kind = match &category.category_name {
+            // Without a seat, the category is all that tells the ticket from others.
+            Some(name) if self.place().is_empty() => category_kind(name, category.price_name.as_deref(), "", place),
+            Some(name) => category_kind(name, category.price_name.as_deref(), event, place),
+            None if self.place().is_empty() => {
+                title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title).into()
+            }
+            None => ticket_kind(title, event, place).into(),
+        };
+        kind_with_days(&kind, &days_label(&self.admits.day_times), self.admits.is_add_on())
+    }
+
+    /// Returns a ticket's title, without a category that only repeats the seat.
+    pub fn name_in(&self, title: &str, category: &LineCategory) -> String {
+        let event = self.event_name.as_deref().filter(|event| title.starts_with(&format!("{event}, ")));
+        match (event, self.kind_in(title, category)) {
+            (None, _) => title.to_string(),
+            (Some(event), kind) if kind.is_empty() => event.to_string(),
+            (Some(event), kind) => format!("{event}, {kind}"),
+        }
+    }
+
+    /// Returns event, venue and place in one line, without the parts that `title` already contains.
+    pub fn details_beside(&self, title: &str) -> String {
+        in_one_line(&[self.event_beside(title), self.place_beside(title)])
+    }
+
+    /// Returns a ticket's title with its event, venue, start and place, in one line.
+    pub fn in_full(&self, title: &str) -> String {
+        let starts = self.when().map(|starts| starts.text).unwrap_or_default();
+        in_one_line(&[title.to_string(), self.event_beside(title), starts, self.place()])
+    }
+
+    pub fn zone_name(&self) -> Option<String> {
+        venue_zone(self.time_zone.as_deref(), self.venue.as_deref())
+    }
+
+    /// Returns the time zone of the venue; UTC where none is known.
+    pub fn zone(&self) -> Zone {
+        self.zone_name().and_then(|name| Zone::read(&name).ok()).unwrap_or_else(Zone::utc)
+    }
+
+    /// Returns a moment in the venue's time zone.
+    pub fn at_venue(&self, moment: &Rfc3339) -> VenueTime {
+        VenueTime::of(moment, self.zone_name().as_deref())
+    }
+
+    pub fn starts(&self) -> Option<VenueTime> {
+        Some(self.at_venue(self.starts_at.as_ref()?))
+    }
+
+    /// Like [`Self::starts`], but for a ticket that names days, it has those in place of the show's start.
+    pub fn when(&self) -> Option<VenueTime> {
+        let Some(first) = self.admits.day_times.first() else { return self.starts() };
+        let days = days_label(&self.admits.day_times);
+        Some(VenueTime { text: days.clone(), local: days.clone(), day: days, ..self.at_venue(&first.starts_at) })
+    }
+
+    /// Returns the start in milliseconds since the Unix epoch.
+    pub fn starts_ms(&self) -> Option<u64> {
+        self.starts_at.map(ms)
+    }
+
+    /// Returns the start in the venue's time zone, as spreadsheets read it: `2027-07-25 19:10`.
+    pub fn starts_plain(&self) -> Option<String> {
+        Some(self.zone().field(self.starts_ms()?)?.replace('T', " "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_kind_comes_from_the_category_whatever_the_title_says() {
+        for (section, category, price, kind) in [
+            (Some("Stalls"), "Stalls", None, ""),
+            (Some("Stalls"), "Stalls A-F", Some("Child (under 12)"), "Child (under 12)"),
+            (Some("Stalls"), "Stalls (side view)", None, "Stalls (side view)"),
+            (Some("Stalls"), "Premium", Some("Reduced"), "Premium (Reduced)"),
+            (None, "Gala", None, "Gala"),
+        ] {
+            let seat =
+                SeatView { event_name: Some("Gala".into()), section: section.map(Into::into), ..SeatView::default() };
+            let category_name = Some(category.into());
+            let category = LineCategory { category_id: None, category_name, price_name: price.map(Into::into) };
+            assert_eq!(seat.kind_in("Another title", &category), kind);
+        }
     }
 }

@@ -8,7 +8,6 @@
 
 pub mod currency;
 mod digits;
-pub mod display;
 pub mod email;
 pub mod file;
 pub mod moment;

@@ -37,7 +37,7 @@ fn german_and_spanish_have_each_message_once_with_its_variables() {
 #[test]
 fn no_message_is_missing_or_unused() {
     let directories = "lib/language/src lib/intake/src lib/printing/src services/src services/templates \
-        web/src web/templates web/assets";
+        api/model/src web/src web/templates web/assets";
     let mut code: String = directories.split(' ').map(|directory| sources(&workspace(directory))).collect();
     code = code.lines().map(str::trim).collect();
     let (english, errors) = (variables_by_message(BUILT_IN[0].1), sources(&workspace("docs/reference/ROUTES.md")));

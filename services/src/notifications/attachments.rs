@@ -1,13 +1,16 @@
 //! The attachments of an email: an image of each QR code, the PDFs of tickets and receipts, and the calendar file.
 
 use holdfast_events::order_number::order_number;
-use holdfast_intake::display::{ShowNotes, kind_with_days};
 use holdfast_ledger::id::TicketId;
+use holdfast_model::amounts::price;
+use holdfast_model::days::DayView;
+use holdfast_model::display::{ShowNotes, kind_with_days};
+use holdfast_model::times::ms;
 use holdfast_printing::{Code, calendar, pdf, receipt};
 
 use super::brand::Brand;
 use super::content::{CancelledEntry, EmailContent};
-use super::format::{Day, Details, price};
+use super::format::Details;
 use super::passes::{CalendarKey, Pass};
 
 #[derive(Default)]
@@ -45,7 +48,8 @@ impl Attachments {
                 pdf::tickets(pdf::Shop { name: &brand.name, colour: &brand.colour, logo: logo.as_ref() }, &pages);
             files.pdf = file.inspect_err(|error| tracing::warn!("email {} lacks its PDF: {error}", content.name)).ok();
         }
-        let receipts: Vec<_> = content.receipts.iter().map(|receipt| receipt.printed()).collect();
+        let request = content.payment_request.iter().map(|request| request.printed());
+        let receipts: Vec<_> = content.receipts.iter().map(|receipt| receipt.printed()).chain(request).collect();
         if let Some(first) = receipts.first() {
             match receipt::pdf(&receipts) {
                 Ok(file) => files.receipts = Some((first.file_name(), file)),
@@ -63,11 +67,14 @@ impl Attachments {
 
 /// Returns a ticket's venue with its city, and the notes of its show.
 fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
-    let venue = details.venue.clone().unwrap_or_default();
-    match details.show_id.and_then(|id| content.shows.get(&id)) {
+    let venue = details.seat.venue.as_deref().unwrap_or_default().to_string();
+    match details.seat.show_id.and_then(|id| content.shows.get(&id)) {
         Some(show) => {
             let notes = show.notes(content.time_ms);
-            (show.with_city(&venue), if details.named_days().is_some() { notes.of_day_ticket() } else { notes })
+            (
+                show.with_city(&venue),
+                if details.seat.admits.day_times.is_empty() { notes } else { notes.of_day_ticket() },
+            )
         }
         None => (venue, ShowNotes::default()),
     }
@@ -75,31 +82,31 @@ fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
 
 fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
     let details = &pass.details;
-    let text = |text: &Option<String>| text.clone().unwrap_or_default();
+    let text = |text: Option<&str>| text.unwrap_or_default().to_string();
     let (venue, ShowNotes { doors, seller, refund_rule, is_daily }) = described(content, details);
     let refund_rule =
-        if details.delivery.is_some() { holdfast_intake::display::sellers_code().into() } else { refund_rule };
+        if details.seat.delivery.is_some() { holdfast_model::display::sellers_code().into() } else { refund_rule };
     pdf::Ticket {
         show: details.event().into(),
-        starts: text(&details.when()),
+        starts: details.seat.when().map(|when| when.text).unwrap_or_default(),
         doors,
         venue,
-        kind: kind_with_days(details.kind(), "", details.is_add_on()),
-        holder_name: text(&pass.holder_name),
-        section: text(&details.section),
-        row: text(&details.row),
-        seat: text(&details.seat),
+        kind: kind_with_days(details.kind(), "", details.seat.admits.is_add_on()),
+        holder_name: text(pass.holder_name.as_deref()),
+        section: text(details.seat.section.as_deref()),
+        row: text(details.seat.row.as_deref()),
+        seat: text(details.seat.seat.as_deref()),
         order_number: order_number(&pass.order_id.to_string()),
         price: pass.price.map(|paid| price(paid, pass.currency)).unwrap_or_default(),
         seller,
         refund_rule,
-        is_daily: is_daily && details.days.as_ref().is_none_or(|days| days.len() > 1),
+        is_daily: is_daily && details.seat.admits.days.as_ref().is_none_or(|days| days.len() > 1),
         code,
     }
 }
 
 fn cancellation(content: &EmailContent, CancelledEntry { key, details }: &CancelledEntry) -> Option<calendar::Entry> {
-    let page = details.show_id.map(|show| format!("/shows/{show}")).unwrap_or_default();
+    let page = details.seat.show_id.map(|show| format!("/shows/{show}")).unwrap_or_default();
     let cancelled = |entry| calendar::Entry { is_cancelled: true, notes: Vec::new(), ..entry };
     entry(content, key, details, page).map(cancelled)
 }
@@ -114,21 +121,21 @@ fn entries(content: &EmailContent) -> Vec<calendar::Entry> {
 
 fn entry(content: &EmailContent, key: &CalendarKey, details: &Details, page: String) -> Option<calendar::Entry> {
     let (venue, notes) = described(content, details);
-    let day = |day: &Day| calendar::Day {
+    let day = |day: &DayView| calendar::Day {
         number: day.number,
-        starts_ms: day.starts_at.ms,
-        ends_ms: day.ends_at.map(|end| end.ms),
+        starts_ms: ms(day.starts_at),
+        ends_ms: day.ends_at.map(ms),
     };
     Some(calendar::Entry {
         identity: key.id.clone(),
         sequence: key.sequence,
         name: details.event().into(),
-        starts_ms: details.starts_at?.ms,
-        ends_ms: details.show_id.and_then(|id| content.shows.get(&id)?.ends_at).map(|end| end.ms),
-        days: details.days.as_ref().map(|_| details.day_times.iter().map(day).collect()),
+        starts_ms: ms(details.seat.starts_at?),
+        ends_ms: details.seat.show_id.and_then(|id| content.shows.get(&id)?.ends_at).map(ms),
+        days: details.seat.admits.days.as_ref().map(|_| details.seat.admits.day_times.iter().map(day).collect()),
         venue,
-        seat: match details.place() {
-            place if place.is_empty() && details.show_id.is_some() && details.delivery.is_none() => {
+        seat: match details.seat.place() {
+            place if place.is_empty() && details.seat.show_id.is_some() && details.seat.delivery.is_none() => {
                 details.short_name()
             }
             place => place,

@@ -6,15 +6,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::order_number::order_number;
-use holdfast_intake::display::ShowNotes;
 use holdfast_language::Locale;
 use holdfast_language::t;
 use holdfast_ledger::id::{Id, OrderId, ShowId, TicketId, UserId};
+use holdfast_model::bank_transfers::PaymentRequestView;
+use holdfast_model::bookings::ReceiptView;
+use holdfast_model::days::{DayView, named_days};
+use holdfast_model::display::ShowNotes;
 
-use super::format::{Day, Details, days_label};
+use super::format::Details;
 use super::origin::Origin;
 use super::passes::{CalendarKey, Pass};
-use super::receipts::Receipt;
 use super::shows::ShowFacts;
 
 pub(super) const BUYER: &str = "email-ordered-tickets-address";
@@ -92,7 +94,7 @@ pub(super) struct Group {
     pub(super) notes: ShowNotes,
     pub(super) lines: Vec<EmailLine>,
     /// The days that its tickets name, by their numbers.
-    pub(super) days: BTreeMap<u32, Day>,
+    pub(super) days: BTreeMap<u32, DayView>,
     /// Whether one of its tickets is for all days.
     has_all_days: bool,
 }
@@ -102,9 +104,9 @@ impl Group {
     pub(super) fn of(details: &Details) -> Group {
         Group {
             name: details.event().into(),
-            show: details.show_id,
-            starts: details.starts_in_full().unwrap_or_default(),
-            venue: details.venue.clone().unwrap_or_default(),
+            show: details.seat.show_id,
+            starts: details.seat.starts().map(|starts| starts.text).unwrap_or_default(),
+            venue: details.seat.venue.as_deref().unwrap_or_default().into(),
             notes: ShowNotes::default(),
             lines: Vec::new(),
             days: BTreeMap::new(),
@@ -114,13 +116,13 @@ impl Group {
 
     pub(super) fn add(&mut self, line: EmailLine, details: &Details) {
         self.lines.push(line);
-        self.days.extend(details.day_times.iter().map(|day| (day.number, day.clone())));
-        self.has_all_days |= details.days.is_none();
+        self.days.extend(details.seat.admits.day_times.iter().map(|day| (day.number, day.clone())));
+        self.has_all_days |= details.seat.admits.days.is_none();
     }
 
     /// Names the days of its tickets, if they all name some.
     pub(super) fn own_days(&self) -> Option<String> {
-        days_label(self.days.values()).filter(|_| !self.has_all_days)
+        named_days(self.days.values()).filter(|_| !self.has_all_days)
     }
 
     pub(super) fn is_same_show(&self, other: &Group) -> bool {
@@ -232,7 +234,8 @@ pub(super) struct EmailContent {
     /// The order whose new receipts and credit notes the email carries.
     pub(super) receipts_of: Option<OrderId>,
     /// Those documents, once they have been read.
-    pub(super) receipts: Vec<Receipt>,
+    pub(super) receipts: Vec<ReceiptView>,
+    pub(super) payment_request: Option<PaymentRequestView>,
     /// The shows of the groups, as far as they have been read.
     pub(super) shows: BTreeMap<ShowId, ShowFacts>,
     pub(super) link: Option<Link>,
@@ -284,6 +287,7 @@ impl EmailContent {
             cancelled_entries: Vec::new(),
             receipts_of: None,
             receipts: Vec::new(),
+            payment_request: None,
             shows: BTreeMap::new(),
             link: None,
             reason,

@@ -126,7 +126,7 @@ impl Rendering<'_> {
     /// Returns the note about the codes of loose tickets, if the email has one.
     fn sellers_code(&self) -> Option<&'static str> {
         let mut passes = self.content.passes.iter().flatten();
-        passes.any(|pass| pass.details.delivery.is_some()).then_some(holdfast_intake::display::sellers_code())
+        passes.any(|pass| pass.details.seat.delivery.is_some()).then_some(holdfast_model::display::sellers_code())
     }
 
     /// Returns how often a code admits.
@@ -238,7 +238,8 @@ impl Email {
         let to = Mailbox::new(None, in_ascii(address).parse().map_err(|_| NoAddress)?);
         let mut files = Attachments::default();
         let has_passes = content.passes.as_ref().is_some_and(|passes| !passes.is_empty());
-        if !content.cancelled_entries.is_empty() || has_passes || !content.receipts.is_empty() {
+        let has_documents = !content.receipts.is_empty() || content.payment_request.is_some();
+        if !content.cancelled_entries.is_empty() || has_passes || has_documents {
             let _permit = PRINTING.acquire().await.expect("the semaphore is never closed");
             let (own_content, own_brand, from) = (content.clone(), brand.clone(), sender.mailbox.email.to_string());
             // After a panic of the PDF library, which is logged, the email still links to the tickets.

@@ -3,16 +3,20 @@
 use std::collections::BTreeMap;
 
 use holdfast_events::consumer::HandlerError;
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::OrderStatus;
-use holdfast_events::wire::{Price, Time};
 use holdfast_language::t;
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
+use holdfast_model::amounts::price;
+use holdfast_model::bank_transfers::BankTransferView;
+use holdfast_model::times::ms;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use super::content::{EmailLine, Group, Purchase};
-use super::format::{Details, price};
+use super::format::Details;
 use super::lookup::found;
 use crate::client::Signed;
 
@@ -31,30 +35,10 @@ struct OrderView {
     #[serde(default)]
     may_be_charged: bool,
     method: Option<String>,
-    bank_transfer: Option<BankTransfer>,
+    bank_transfer: Option<BankTransferView>,
     #[serde(default)]
     exchanged: Vec<Details>,
     language: Option<String>,
-}
-
-/// The bank transfer of an order, as it is now.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct BankTransfer {
-    pub(super) reference: String,
-    pub(super) pay_by: Time,
-    /// `None` if the buyer must not pay.
-    pub(super) account: Option<BankAccount>,
-    pub(super) repayment_due: Option<Price>,
-    pub(super) repaid: Option<Price>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-pub(super) struct BankAccount {
-    pub(super) holder: String,
-    pub(super) iban: String,
-    #[serde(default)]
-    pub(super) note: String,
 }
 
 #[derive(Deserialize)]
@@ -72,8 +56,8 @@ struct LineView {
     price: Price,
     discount: Option<String>,
     holder_name: Option<String>,
-    send_by: Option<Time>,
-    sent_at: Option<Time>,
+    send_by: Option<Rfc3339>,
+    sent_at: Option<Rfc3339>,
     refund: Option<IgnoredAny>,
     refundable: Option<Price>,
 }
@@ -109,7 +93,7 @@ pub(super) struct Order {
     /// It is cancelled, but its payment is open or has taken money.
     pub(super) may_be_charged: bool,
     pub(super) status: Option<OrderStatus>,
-    pub(super) bank_transfer: Option<BankTransfer>,
+    pub(super) bank_transfer: Option<BankTransferView>,
     pub(super) currency: Currency,
     total: Price,
     tickets: Vec<Ticket>,
@@ -136,7 +120,7 @@ struct Ticket {
 /// The state of a ticket that its seller sends.
 #[derive(Clone, Copy)]
 pub(super) struct Sending {
-    pub(super) deadline: Time,
+    pub(super) deadline: Rfc3339,
     pub(super) is_sent: bool,
     /// Its money goes back, or was never captured.
     pub(super) is_off: bool,
@@ -147,7 +131,7 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
     let (mut groups, mut first) = (Vec::<Group>::new(), None);
     for (id, details, price) in tickets {
         first.get_or_insert_with(|| details.event_and_day());
-        let code_of = (!details.is_sent_by_seller()).then_some(id);
+        let code_of = (!details.seat.is_sent_by_seller()).then_some(id);
         let line = EmailLine { title: details.short_name(), price, code_of };
         let mut own = Group::of(details);
         match groups.iter_mut().find(|group| group.is_same_show(&own)) {
@@ -188,9 +172,9 @@ impl Order {
     pub(super) fn deliveries(&self, reader: UserId, wanted: impl Fn(Sending) -> bool) -> Option<(Purchase, String)> {
         let own = self.tickets.iter().filter(|ticket| reader == self.buyer || ticket.seller == Some(reader));
         let tickets: Vec<_> = own.filter(|it| it.sending.is_some_and(&wanted)).collect();
-        let first = tickets.iter().min_by_key(|ticket| ticket.sending.map(|it| it.deadline))?;
+        let first = tickets.iter().min_by_key(|ticket| ticket.sending.map(|it| ms(it.deadline)))?;
         let ids: Vec<_> = tickets.iter().map(|ticket| ticket.id).collect();
-        Some((self.purchase_of(&ids), first.details.time_in_full(first.sending?.deadline)))
+        Some((self.purchase_of(&ids), first.details.seat.at_venue(&first.sending?.deadline).text))
     }
 
     /// Returns the tickets that their sellers send.
@@ -199,7 +183,7 @@ impl Order {
     }
 
     pub(super) fn has_loose_ticket_of(&self, seller: UserId) -> bool {
-        self.tickets.iter().any(|ticket| ticket.seller == Some(seller) && ticket.details.delivery.is_some())
+        self.tickets.iter().any(|ticket| ticket.seller == Some(seller) && ticket.details.seat.delivery.is_some())
     }
 
     /// Returns the whole order, for its buyer.
@@ -248,12 +232,12 @@ impl Order {
     }
 
     /// Formats a time in the time zone of the first ticket's venue.
-    pub(super) fn time_at_venue(&self, time: Time) -> String {
-        self.tickets.first().map(|ticket| ticket.details.time_in_full(time)).unwrap_or_default()
+    pub(super) fn time_at_venue(&self, time: Rfc3339) -> String {
+        self.tickets.first().map(|ticket| ticket.details.seat.at_venue(&time).text).unwrap_or_default()
     }
 
     pub(super) fn has_date(&self) -> bool {
-        self.tickets.iter().any(|ticket| ticket.details.starts_at.is_some())
+        self.tickets.iter().any(|ticket| ticket.details.seat.starts_at.is_some())
     }
 
     pub(super) fn ticket_ids(&self) -> Vec<TicketId> {
@@ -262,8 +246,8 @@ impl Order {
 
     /// Returns the show that all tickets are for.
     pub(super) fn show(&self) -> Option<ShowId> {
-        let show = self.tickets.first()?.details.show_id?;
-        self.tickets.iter().all(|ticket| ticket.details.show_id == Some(show)).then_some(show)
+        let show = self.tickets.first()?.details.seat.show_id?;
+        self.tickets.iter().all(|ticket| ticket.details.seat.show_id == Some(show)).then_some(show)
     }
 
     /// Returns everything that distinguishes the tickets from others, a line for each.
@@ -317,7 +301,7 @@ impl Order {
             let is_off = has_ended || refund.is_some() || is_emptied;
             let (seller, details_version, details) = match TicketView::read(api, id).await? {
                 Some(view) => (Some(view.user_id), view.details_version, view.into_ordered(title)),
-                None => (None, 0, Details { title, ..Details::default() }),
+                None => (None, 0, Details { title: title.into(), ..Details::default() }),
             };
             tickets.push(Ticket {
                 id,
@@ -355,7 +339,11 @@ impl TicketView {
     /// new buyer. The current title stays once the show has another name.
     fn into_ordered(self, title: String) -> Details {
         let has_name = title.strip_prefix(self.details.event()).is_some_and(|rest| rest.starts_with(", "));
-        if self.category_id.is_some() && has_name { Details { title, ..self.details } } else { self.details }
+        if self.category_id.is_some() && has_name {
+            Details { title: title.into(), ..self.details }
+        } else {
+            self.details
+        }
     }
 
     /// Returns the ticket with its price, for a recipient who has not ordered it.

@@ -1,14 +1,17 @@
 //! What emails say about a show that its tickets do not: the address, the doors, the end, the seller and the refund rule.
 
 use holdfast_events::consumer::HandlerError;
-use holdfast_events::wire::Time;
-use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
+use holdfast_events::wire::time::Rfc3339;
 use holdfast_ledger::id::{ShowId, UserId};
+use holdfast_model::days::DayView;
+use holdfast_model::display::{self, RefundDeadline, ShowNotes};
+use holdfast_model::seat::SeatView;
+use holdfast_model::times::ms;
 use serde::Deserialize;
 
 use super::brand::LogoView;
 use super::content::EmailContent;
-use super::format::{Day, Details};
+use super::format::Details;
 use super::lookup::found;
 use crate::client::Signed;
 
@@ -21,21 +24,21 @@ pub(super) struct ShowFacts {
     pub(super) version: u64,
     city: String,
     address: String,
-    starts_at: Option<Time>,
-    doors_at: Option<Time>,
-    pub(super) ends_at: Option<Time>,
+    starts_at: Option<Rfc3339>,
+    doors_at: Option<Rfc3339>,
+    pub(super) ends_at: Option<Rfc3339>,
     pub(super) moved: Option<FormerDate>,
     /// `None` for a show of loose tickets.
     pub(super) organiser_id: Option<UserId>,
     organiser_name: String,
     seller: Option<Seller>,
     refund_rule: String,
-    refunds_end_at: Option<Time>,
+    refunds_end_at: Option<Rfc3339>,
     time_zone: Option<String>,
     venue: Option<String>,
     pub(super) picture: Option<PicturePaths>,
     /// Empty unless it has several days.
-    pub(super) day_times: Vec<Day>,
+    pub(super) day_times: Vec<DayView>,
 }
 
 /// The name, place and start of a show before its last move.
@@ -45,7 +48,7 @@ pub(super) struct FormerDate {
     pub(super) name: String,
     venue: String,
     city: Option<String>,
-    pub(super) starts_at: Time,
+    pub(super) starts_at: Rfc3339,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -75,8 +78,8 @@ impl ShowFacts {
 
     /// Returns the show as the details of a ticket.
     pub(super) fn details(&self) -> Details {
-        let (title, time_zone, venue) = (self.name.clone(), self.time_zone.clone(), self.venue.clone());
-        Details { title, starts_at: self.starts_at, time_zone, venue, ..Details::default() }
+        let seat = SeatView::starting(self.starts_at, self.venue.clone(), self.time_zone.clone());
+        Details { title: self.name.clone().into(), seat }
     }
 
     pub(super) fn with_city(&self, venue: &str) -> String {
@@ -95,10 +98,11 @@ impl ShowFacts {
         if self.organiser_id.is_none() {
             return ShowNotes::default();
         }
-        let at = |time: Time| Details { starts_at: Some(time), ..self.details() }.starts();
+        let zone = self.details().seat.zone();
+        let at = |time: Rfc3339| zone.show_in_language(ms(time));
         let deadline = match self.refunds_end_at {
             None => RefundDeadline::None,
-            Some(end) if end.ms <= now_ms => RefundDeadline::Passed,
+            Some(end) if ms(end) <= now_ms => RefundDeadline::Passed,
             Some(end) => at(end).map_or(RefundDeadline::None, |end| RefundDeadline::At(end.to_string())),
         };
         let doors = self.doors_at.and_then(at).map(|doors| doors.clock);
@@ -110,7 +114,7 @@ impl ShowFacts {
         let seller = of_profile.map_or(&self.organiser_name, |seller| &seller.name);
         ShowNotes::new(doors.as_deref(), seller, &deadline, &self.refund_rule)
             .ending(&end.unwrap_or_default())
-            .lasting(self.starts_at.map(|it| it.ms), self.ends_at.map(|it| it.ms))
+            .lasting(self.starts_at.map(ms), self.ends_at.map(ms))
     }
 }
 

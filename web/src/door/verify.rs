@@ -11,7 +11,8 @@ use axum::response::Response;
 use holdfast_api::for_pages::{Rejection, entry_window};
 use holdfast_events::wire::time::rfc3339;
 use holdfast_language::t;
-use holdfast_model::days::DayView;
+use holdfast_model::days::{DayView, days_are_over};
+use holdfast_model::times::VenueTime;
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
@@ -22,9 +23,9 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Seat, SeatExt, Ticket, days_are_over, order_number};
+use crate::ui::views::{Seat, Ticket, order_number};
 use crate::ui::visit::Visit;
-use crate::ui::when::{Moment, MomentExt, VenueTime};
+use crate::ui::when::{Moment, MomentExt};
 
 /// The field by which staff confirm a ticket of another day.
 const ANY_DAY: &str = "anyDay";

@@ -8,6 +8,7 @@ use holdfast_events::wire::time::{parse_rfc3339, rfc3339};
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::guard_formula;
 use holdfast_ledger::entities::TaxRate;
+use holdfast_model::amounts::percent;
 use holdfast_model::bookings::{BookingKindView, BookingTotalView, BookingView, MethodView};
 use http::{StatusCode, Uri};
 use serde::Deserialize;
@@ -20,8 +21,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::FormState;
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::receipt::percent;
-use crate::ui::views::{Seat, SeatExt, order_number};
+use crate::ui::views::{Seat, order_number};
 use crate::ui::visit::Visit;
 
 pub fn routes() -> PageRoutes {
@@ -143,6 +143,7 @@ fn method_label(method: MethodView) -> &'static str {
         MethodView::Complimentary => "Complimentary",
         MethodView::Free => "Free",
         MethodView::Manual => "Refunds paid in another way",
+        MethodView::Unknown => "Other",
     }
 }
 

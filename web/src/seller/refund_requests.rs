@@ -18,7 +18,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::{if_request_ended, refusal_message};
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::{SeatExt, order_number};
+use crate::ui::views::order_number;
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 use crate::ui::{back_office, shown};

@@ -17,8 +17,7 @@ use crate::ui::chrome::Chrome;
 use crate::ui::downloads::pdf_of_documents;
 use crate::ui::form::Form;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::receipt::printed_request;
-use crate::ui::views::{OrderExt, SeatExt, Show};
+use crate::ui::views::{OrderExt, Show, event_page};
 use crate::ui::visit::{Visit, go};
 
 /// The query of a checkout that shows the form for a bank transfer.
@@ -114,7 +113,7 @@ pub async fn release_and_sign_up(visit: Visit, Path(id): Path<String>, _: Form) 
     if let Err(error) = visit.api.delete(format!("/api/orders/{}", order.id)).send().await {
         return settled(&visit, &id, Err(error)).await;
     }
-    let show = order.tickets.first().and_then(|line| line.seat.event_page()).unwrap_or("/".into());
+    let show = order.tickets.first().and_then(|line| event_page(&line.seat)).unwrap_or("/".into());
     Ok(go(&format!("/auth/signup{}", query(&[("next", &format!("{show}?tickets={}", order.tickets.len()))]))))
 }
 
@@ -137,7 +136,7 @@ pub async fn pdf(visit: Visit, Path(id): Path<String>) -> Result<Response, PageE
 pub async fn pdf_or(visit: &Visit, order: &str, page: &str) -> Result<Response, PageError> {
     let request = match read_or_stale(&visit.api, &format!("/api/orders/{}/bank-transfer", encoded(order)), &[]).await {
         Err(error) if error.code() == "no_payment_request" => return Ok(go(page)),
-        response => printed_request(&response?.json::<PaymentRequestView>()?),
+        response => response?.json::<PaymentRequestView>()?.printed(),
     };
     pdf_of_documents(visit, &request.file_name(), vec![request]).await
 }

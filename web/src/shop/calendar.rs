@@ -7,7 +7,7 @@ use http::header;
 
 use super::shows::old_links::shows_at;
 use crate::client::error::PageError;
-use crate::ui::views::{SeatExt, Show};
+use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
 fn entry(visit: &Visit, show: &Show) -> Option<Entry> {

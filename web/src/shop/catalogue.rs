@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
 use crate::ui::cache::Cached;
-use crate::ui::views::{SeatExt, Show, ShowList};
+use crate::ui::views::{Show, ShowList};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

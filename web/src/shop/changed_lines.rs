@@ -1,8 +1,9 @@
 //! The changes of an order's tickets since the buyer chose them, as the checkout lists them.
 
 use holdfast_language::t;
+use holdfast_model::labels::in_one_line;
 
-use crate::ui::views::{Line, Seat, SeatExt, in_one_line};
+use crate::ui::views::{Line, Seat};
 
 #[derive(PartialEq)]
 pub struct ChangedLine {

@@ -3,9 +3,10 @@
 
 use holdfast_language::t;
 use holdfast_language::{Message, message};
+use holdfast_model::labels::in_one_line;
 
 use crate::ui::money;
-use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, in_one_line, row_label};
+use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, row_label};
 use crate::ui::visit::Visit;
 
 /// Tickets of one kind and price in one row.

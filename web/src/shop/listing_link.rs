@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::client::api::query;
 use crate::ui::form::KEPT;
-use crate::ui::views::{Seat, SeatExt};
+use crate::ui::views::Seat;
 
 /// The value of the field [`KEPT`] in the form for a known event.
 pub const FOR_EVENT: &str = "event";

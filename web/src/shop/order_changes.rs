@@ -2,7 +2,7 @@
 
 use holdfast_language::t;
 
-use crate::ui::views::{Order, OrderExt, SeatExt};
+use crate::ui::views::{Order, OrderExt};
 
 pub trait OrderChangesExt {
     /// Returns the heading about the order's cancelled shows; `None` if it has none.

@@ -9,7 +9,8 @@ use holdfast_language::t;
 use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId};
-use holdfast_model::bank_transfers::{BankObstacleName, BankOfferView};
+use holdfast_model::bank_transfers::{BankObstacleName, BankOfferView, PaymentRequestView};
+use holdfast_model::bookings::ReceiptView;
 use holdfast_model::questions::KindName;
 use holdfast_model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_printing::receipt::Receipt;
@@ -30,10 +31,9 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Held, HeldExt};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::receipt::{in_current_language, printed_request};
 use crate::ui::views::{
     BankTransferExt, Change, ChangeExt, Counted, IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment,
-    PaymentExt, RefundExt, SeatExt, Unchanged,
+    PaymentExt, RefundExt, Unchanged, event_page,
 };
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -249,7 +249,7 @@ impl OrderPage {
 
     /// Returns the page on which the buyer looks for as many tickets again, if all were for one event.
     fn event_page(&self) -> Option<String> {
-        let mut events = self.order.tickets.iter().map(|line| line.seat.event_page());
+        let mut events = self.order.tickets.iter().map(|line| event_page(&line.seat));
         let first = events.next()??;
         let is_many = self.order.tickets.len() > 1 || self.order.tickets[0].seat.show_id.is_some();
         let is_one = is_many && events.all(|other| other.as_ref() == Some(&first));
@@ -400,7 +400,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
     };
     let (checkout, refund_rule) = Checkout::of(visit, &order, show.map(Into::into));
     let takes_payments = visit.takes_cards();
-    let payment_request = payment_request.as_ref().filter(|_| order.awaits_transfer()).map(printed_request);
+    let payment_request = payment_request.as_ref().filter(|_| order.awaits_transfer()).map(PaymentRequestView::printed);
     let card_form = visit.card_form.clone().filter(|_| takes_payments && !order.is_free());
     let name = order.name.as_deref().unwrap_or_default();
     let form_state = FormState::of(&[("token", test_cards()[0].token), ("email", &email.email), ("name", name)]);
@@ -422,7 +422,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         card_amount,
         bought,
         history,
-        receipts: receipts.iter().map(in_current_language).collect(),
+        receipts: receipts.iter().map(ReceiptView::in_current_language).collect(),
         form_state,
         alert: String::new(),
         notice,

@@ -3,6 +3,7 @@
 use holdfast_language::t;
 use holdfast_ledger::entities::BUYER_NAME_ID;
 use holdfast_ledger::limits::{ANSWER_CHARS_MAX, BUYER_NAME_CHARS_MAX};
+use holdfast_model::labels::{in_one_line, seats_label};
 use holdfast_model::questions::{AnswerValue, AnswerView, KindName};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -11,7 +12,6 @@ use super::buyer_name;
 use crate::client::error::{FieldError, PageError};
 use crate::ui::form::{Form, FormState};
 use crate::ui::markdown::label_html;
-use crate::ui::views::{in_one_line, seats_label};
 
 /// These start the name of a field. The ids of its question and ticket follow.
 pub const TEXT: &str = "answer.";

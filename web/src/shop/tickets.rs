@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use holdfast_language::t;
+use holdfast_model::labels::in_one_line;
 use holdfast_model::tickets::Watching;
 use http::request::Parts;
 use http::{StatusCode, Uri};
@@ -19,7 +20,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::price::PriceText;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Change, ChangeExt, Order, OrderExt, Place, SeatExt, Show, Standing, Ticket, in_one_line};
+use crate::ui::views::{Change, ChangeExt, Order, OrderExt, Place, Show, Standing, Ticket};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use holdfast_intake::display;
 use holdfast_intake::price::Price;
 use holdfast_language::t;
 use holdfast_language::{Locale, Numbers};
 use holdfast_ledger::money::Currency;
+use holdfast_model::display;
 use serde::Deserialize;
 
 /// An amount as the API writes it: a JSON number with no more decimals than it needs.

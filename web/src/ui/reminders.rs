@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use holdfast_language::{Message, message};
 
-use super::views::{BankTransferExt, Counted, Order, OrderExt, Place, Seat, SeatExt, Standing, Waiting, WaitingExt};
+use super::views::{BankTransferExt, Counted, Order, OrderExt, Place, Seat, Standing, Waiting, WaitingExt};
 use super::when;
 use crate::client::api::Api;
 

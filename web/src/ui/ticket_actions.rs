@@ -2,9 +2,9 @@
 
 use holdfast_language::t;
 use holdfast_ledger::outcome::Obstacle;
+use holdfast_model::days::days_are_over;
 
 use super::held::Held;
-use super::views::days_are_over;
 use crate::client::error::translated;
 
 /// The obstacles that a ticket can have while its holder sees it.

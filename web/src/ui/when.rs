@@ -1,28 +1,11 @@
 //! Times as people read them. Times of an event are in the time zone of its venue. All others are shown in UTC, and the
 //! page's script converts them to local time.
 
-use holdfast_events::wire::time::{Rfc3339, parse_rfc3339};
-use holdfast_intake::moment::{self, Zone};
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_intake::moment;
+use holdfast_language::DateStyle;
 use holdfast_language::t;
-use holdfast_language::{DateStyle, Locale};
-
-/// A time in the time zone of a venue.
-#[derive(Clone)]
-pub struct VenueTime {
-    pub iso: String,
-    /// `Sun 25 Jul 2027, 19:10 Los Angeles time`
-    pub text: String,
-    /// `Sun 25 Jul 2027, 19:10`, for lists and for pages that name the zone elsewhere. It has `UTC` if no zone is known.
-    pub local: String,
-    /// `Jul` and `25`, for a date block.
-    pub month_and_day: (String, String),
-    /// `Sun 25 Jul`
-    pub day: String,
-    /// `19:10`, or `16:25 UTC` if no zone is known.
-    pub clock: String,
-    /// The seller named the venue's zone. Without one the page's script shows the visitor's own, with its offset.
-    pub has_zone: bool,
-}
+use holdfast_model::times::{VenueTime, clock_in_utc, full_in_utc, in_utc};
 
 /// An RFC 3339 time of the API: UTC, to the millisecond.
 pub type Moment = Rfc3339;
@@ -59,11 +42,11 @@ impl MomentExt for Moment {
     }
 
     fn clock(&self) -> String {
-        in_utc(self, DateStyle::Clock) + " UTC"
+        clock_in_utc(self)
     }
 
     fn full(&self) -> String {
-        format!("{}, {}", self.day(), self.clock())
+        full_in_utc(self)
     }
 
     fn minute(&self) -> Option<String> {
@@ -75,47 +58,8 @@ impl MomentExt for Moment {
     }
 
     fn at_venue(&self, zone: Option<&str>) -> VenueTime {
-        let named = zone.and_then(|name| Zone::read(name).ok());
-        let has_zone = named.is_some();
-        let iso = self.iso().to_string();
-        let zone = named.unwrap_or_else(Zone::utc);
-        let Some(local) = self.ms().and_then(|ms| zone.local(ms)) else {
-            let (text, local, clock) = (self.full(), self.full(), self.clock());
-            return VenueTime {
-                iso,
-                text,
-                local,
-                month_and_day: Default::default(),
-                day: String::new(),
-                clock,
-                has_zone,
-            };
-        };
-        let locale = Locale::current();
-        let (date, time) = (locale.date(DateStyle::Full, local), locale.date(DateStyle::Clock, local));
-        let clock = if has_zone { time.clone() } else { self.clock() };
-
-        VenueTime {
-            iso,
-            text: format!("{date}, {time} {}", zone.in_language()),
-            local: format!("{date}, {clock}"),
-            month_and_day: (locale.date(DateStyle::Month, local), local.day.to_string()),
-            day: locale.date(DateStyle::WithoutYear, local),
-            clock,
-            has_zone,
-        }
+        VenueTime::of(self, zone)
     }
-}
-
-fn in_utc(moment: &Moment, style: DateStyle) -> String {
-    let local = parse_rfc3339(moment.iso()).and_then(|ms| Zone::utc().local(ms));
-    local.map(|local| Locale::current().date(style, local)).unwrap_or_default()
-}
-
-/// Returns the name of a venue's time zone: the one that the seller chose, or that of the city in the venue's name.
-pub fn venue_zone(time_zone: Option<&str>, venue: Option<&str>) -> Option<String> {
-    let of_city = || Some(Zone::of_venue(venue?)?.name().to_string());
-    time_zone.map(str::to_string).or_else(of_city)
 }
 
 /// Formats a duration in words: `45 seconds`, `2 minutes`, `3 hours`.
@@ -138,6 +82,8 @@ pub fn countdown(seconds: u64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_model::times::venue_zone;
+
     use super::*;
 
     #[test]

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use holdfast_intake::display;
 use holdfast_language::Locale;
 use holdfast_ledger::entities::LostChargeStatus;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::display;
 use holdfast_raft::node::ProblemKind;
 
 use crate::app::{App, Ledger};

@@ -7,8 +7,9 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::id::OrderId;
 use holdfast_model::line_category::LineCategory;
-use holdfast_model::orders::{LineView, OrderView, SeenTicket};
+use holdfast_model::orders::{LineView, OrderView};
 use holdfast_model::seat::SeatView;
+use holdfast_model::seen_ticket::SeenTicket;
 
 use crate::app::clock::ReadTime;
 use crate::routes::admission;

@@ -203,7 +203,7 @@ impl CategoryBody<'_> {
         let name = changed(self.name, |raw| errors.line(raw, "name", CATEGORY_NAME_CHARS_MAX)).flatten();
         let price = changed(self.price, |raw| price_or_free(app, raw, show.currency, &mut errors)).flatten();
         let capacity = changed(self.capacity, |raw| raw.and_then(|_| errors.number(raw, "capacity", 0..=CAPACITY_MAX)));
-        let is_wheelchair = holdfast_intake::display::names_wheelchair_spaces(name.as_ref().unwrap_or(&saved.new.name));
+        let is_wheelchair = holdfast_model::display::names_wheelchair_spaces(name.as_ref().unwrap_or(&saved.new.name));
         let by_name_only =
             changed(self.by_name_only, |raw| raw.map_or(is_wheelchair, |_| errors.flag(raw, "byNameOnly")));
         let prices = changed(self.prices, |raw| named_prices(raw, target, &mut errors));

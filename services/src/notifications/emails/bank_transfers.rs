@@ -9,9 +9,10 @@ use holdfast_events::wire::bank_transfers::{BankStep, BankTransfer};
 use holdfast_events::wire::news::NewsKind;
 use holdfast_events::wire::refunds::Refund;
 use holdfast_events::wire::types::{CancelReason, OrderStatus};
+use holdfast_model::times::ms;
 
 use super::prelude::*;
-use crate::notifications::receipts::{self, Receipt};
+use crate::notifications::receipts;
 use crate::notifications::shows::ShowFacts;
 
 const REQUESTED: Template = Template::unlimited("bank-requested");
@@ -69,25 +70,23 @@ async fn ask_to_pay(
     step: BankStep,
     event: &BankTransfer,
 ) -> Result<Option<EmailContent>, HandlerError> {
-    let request = receipts::payment_request(&mailer.api, order.id).await?;
-    let Some(request @ Receipt { bank_transfer: Some(now), expires_at: Some(end), .. }) = &request else {
-        return Ok(None);
-    };
+    let Some(request) = receipts::payment_request(&mailer.api, order.id).await? else { return Ok(None) };
+    let now = &request.bank_transfer;
     let purchase = order.purchase();
     let event_name = &purchase.event;
     let (template, subject, news) = match step {
-        _ if end.ms <= mailer.api.now_s() * 1_000 => return Ok(None),
+        _ if ms(request.expires_at) <= mailer.api.now_s() * 1_000 => return Ok(None),
         BankStep::Requested => {
             (REQUESTED, t!("email-bank-request-event", event = event_name), t!("email-thank-order").into())
         }
-        _ if now.pay_by != event.pay_by => return Ok(None),
+        _ if ms(now.pay_by) != event.pay_by.ms => return Ok(None),
         BankStep::Rescheduled => {
             (RESCHEDULED, t!("email-bank-rescheduled-event", event = event_name), t!("email-bank-rescheduled").into())
         }
         _ => (
             OVERDUE,
             t!("email-bank-overdue-event", event = event_name),
-            t!("bank-overdue", time = order.time_at_venue(*end)),
+            t!("bank-overdue", time = order.time_at_venue(request.expires_at)),
         ),
     };
     let content =
@@ -99,11 +98,11 @@ async fn ask_to_pay(
         .says(t!("bank-guarantee"))
         .line(t!("bank-holder"), &account.holder)
         .line(t!("bank-iban"), in_groups(&account.iban));
-    let content = if account.note.is_empty() { content } else { content.line(t!("note"), &account.note) };
+    let content = account.note.iter().fold(content, |content, note| content.line(t!("note"), note));
     let content = content
         .line(t!("bank-reference"), in_groups(&now.reference))
         .line(t!("bank-pay-by"), order.time_at_venue(now.pay_by));
-    Ok(Some(EmailContent { receipts: vec![request.clone()], ..request.summarise(content) }))
+    Ok(Some(receipts::with_request(content, request)))
 }
 
 fn sale_overdue(about: About<'_>, transfer: &BankTransfer, purchase: Purchase) -> EmailContent {

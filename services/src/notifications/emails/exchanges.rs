@@ -3,11 +3,13 @@
 use std::collections::BTreeSet;
 
 use holdfast_events::order_number::order_number;
-use holdfast_intake::display;
+use holdfast_model::days::DayView;
+use holdfast_model::display;
+use holdfast_model::times::ms;
 
 use super::prelude::*;
 use crate::notifications::content::CancelledEntry;
-use crate::notifications::format::{Day, Details};
+use crate::notifications::format::Details;
 use crate::notifications::passes::{CalendarKey, Pass};
 use crate::notifications::shows::ShowFacts;
 
@@ -49,9 +51,9 @@ fn no_longer_valid(old: &Details) -> String {
 /// Returns the calendar entries that a buyer with these tickets of a show has: the numbers of days, or `None` for the
 /// whole show.
 fn entries_of(tickets: &[&Details]) -> BTreeSet<Option<u32>> {
-    let days = tickets.iter().flat_map(|ticket| &ticket.day_times).map(|day| Some(day.number));
+    let days = tickets.iter().flat_map(|ticket| &ticket.seat.admits.day_times).map(|day| Some(day.number));
     let mut entries: BTreeSet<_> = days.collect();
-    if tickets.iter().any(|ticket| ticket.days.is_none()) || (entries.is_empty() && !tickets.is_empty()) {
+    if tickets.iter().any(|ticket| ticket.seat.admits.days.is_none()) || (entries.is_empty() && !tickets.is_empty()) {
         entries.insert(None);
     }
     entries
@@ -63,21 +65,23 @@ async fn left_dates(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<
     let path = format!("/api/services/users/{}/tickets?upcoming=true", order.buyer);
     let Some(held) = found(mailer.api.get::<Vec<Pass>>(&path).await)? else { return Ok(Vec::new()) };
     let (mut seen, mut entries, mut dates) = (BTreeSet::new(), Vec::new(), 0);
-    for id in order.exchanged.iter().rev().filter_map(|old| old.show_id) {
+    for id in order.exchanged.iter().rev().filter_map(|old| old.seat.show_id) {
         if dates == CANCELLED_MAX || !seen.insert(id) {
             continue;
         }
-        let old: Vec<&Details> = order.exchanged.iter().filter(|it| it.show_id == Some(id)).collect();
-        let kept: Vec<&Details> = held.iter().map(|pass| &pass.details).filter(|it| it.show_id == Some(id)).collect();
+        let old: Vec<&Details> = order.exchanged.iter().filter(|it| it.seat.show_id == Some(id)).collect();
+        let kept: Vec<&Details> =
+            held.iter().map(|pass| &pass.details).filter(|it| it.seat.show_id == Some(id)).collect();
         let left = &entries_of(&old) - &entries_of(&kept);
         if left.is_empty() {
             continue;
         }
         let Some(show) = ShowFacts::read(&mailer.api, id).await? else { continue };
-        let whole = Details { show_id: Some(id), ..show.details() };
-        let is_coming = |day: &&Day| left.contains(&Some(day.number)) && day.starts_at.ms > about.time_ms;
+        let mut whole = show.details();
+        whole.seat.show_id = Some(id);
+        let is_coming = |day: &&DayView| left.contains(&Some(day.number)) && ms(day.starts_at) > about.time_ms;
         let mut coming: Vec<Details> = show.day_times.iter().filter(is_coming).map(|day| whole.on(day)).collect();
-        if left.contains(&None) && old.iter().any(|it| it.starts_at.is_some_and(|at| at.ms > about.time_ms)) {
+        if left.contains(&None) && old.iter().any(|it| it.seat.starts_at.is_some_and(|at| ms(at) > about.time_ms)) {
             coming.push(whole);
         }
         dates += usize::from(!coming.is_empty());

@@ -10,10 +10,13 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::consumer::Handler;
-use holdfast_events::wire::Time;
+use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::{Notice, NoticeKind};
-use holdfast_intake::display;
 use holdfast_ledger::id::ShowId;
+use holdfast_model::days::named_days;
+use holdfast_model::display;
+use holdfast_model::seat::SeatView;
+use holdfast_model::times::ms;
 use serde::Deserialize;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
@@ -22,7 +25,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::prelude::*;
 use super::waiting::WAITING;
 use crate::notifications::content::{CancelledEntry, Group};
-use crate::notifications::format::{Details, days_label};
+use crate::notifications::format::Details;
 use crate::notifications::passes::CalendarKey;
 use crate::notifications::shows::ShowFacts;
 
@@ -50,28 +53,23 @@ struct Announcement {
     name: String,
     venue: String,
     time_zone: Option<String>,
-    starts_at: Time,
-    refunds_end_at: Option<Time>,
+    starts_at: Rfc3339,
+    refunds_end_at: Option<Rfc3339>,
 }
 
 impl Announcement {
-    fn at(&self, time: Time) -> Details {
-        Details {
-            title: self.name.clone(),
-            venue: Some(self.venue.clone()).filter(|venue| !venue.is_empty()),
-            starts_at: Some(time),
-            time_zone: self.time_zone.clone(),
-            ..Details::default()
-        }
+    fn seat(&self) -> SeatView<'static> {
+        let venue = Some(self.venue.clone()).filter(|venue| !venue.is_empty());
+        SeatView::starting(Some(self.starts_at), venue, self.time_zone.clone())
     }
 
     fn details(&self, id: ShowId) -> Details {
-        Details { show_id: Some(id), ..self.at(self.starts_at) }
+        Details { title: self.name.clone().into(), seat: SeatView { show_id: Some(id), ..self.seat() } }
     }
 
     /// Formats a time in the venue's time zone.
-    fn time(&self, time: Time) -> String {
-        self.at(time).starts_in_full().unwrap_or_default()
+    fn time(&self, time: Rfc3339) -> String {
+        self.seat().at_venue(&time).text
     }
 
     /// Returns the show as a list without tickets.
@@ -140,7 +138,7 @@ impl Notices {
             }
             NoticeKind::Move => moved(about, notice, &show, &facts, listed, now_ms),
             NoticeKind::Message => message(about, notice, &show, listed),
-            NoticeKind::Reminder if held.is_empty() || now_ms >= show.starts_at.ms => return Ok(()),
+            NoticeKind::Reminder if held.is_empty() || now_ms >= ms(show.starts_at) => return Ok(()),
             NoticeKind::Reminder => reminder(about, notice, &show, listed),
         };
         if let Some(order) = notice.order_id.filter(|_| notice.awaits_bank_transfer.is_some()) {
@@ -194,8 +192,8 @@ async fn calendar_entries(
 }
 
 /// Names the days of the day tickets in a list.
-fn named_days(listed: &Purchase) -> Option<String> {
-    days_label(listed.groups.iter().flat_map(|group| group.days.values()))
+fn listed_days(listed: &Purchase) -> Option<String> {
+    named_days(listed.groups.iter().flat_map(|group| group.days.values()))
 }
 
 /// Returns the key of the recipient's calendar entry, with a higher sequence than their earlier files have. An entry of
@@ -259,7 +257,7 @@ fn moved(
     now_ms: u64,
 ) -> EmailContent {
     let (time, place) = (show.time(show.starts_at), facts.with_city(&show.venue));
-    let news = match named_days(&listed) {
+    let news = match listed_days(&listed) {
         None => t!("email-event-now-takes-place", time, place),
         Some(days) => t!("email-event-now-begins-days", time, place, days),
     };
@@ -278,7 +276,7 @@ fn moved(
         None => content,
     };
     let may_return = notice.order_id.is_some() && notice.tickets_held > 0 && !notice.free;
-    let content = match show.refunds_end_at.filter(|end| may_return && now_ms < end.ms) {
+    let content = match show.refunds_end_at.filter(|end| may_return && now_ms < ms(*end)) {
         Some(end) => content.says(t!("email-if-cannot-come-ask", time = show.time(end))),
         None => content,
     };
@@ -296,7 +294,7 @@ fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purch
 
 fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
     let time = show.time(show.starts_at);
-    let news = match named_days(&listed) {
+    let news = match listed_days(&listed) {
         None => t!("email-event-starts-on-show", time),
         Some(days) => t!("email-event-starts-days", time, days),
     };

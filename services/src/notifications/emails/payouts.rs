@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use holdfast_events::wire::news::{NewsKind, UserNews};
-use holdfast_intake::display;
 use holdfast_language::Locale;
+use holdfast_model::display;
+use holdfast_model::times::ms;
 use serde::Deserialize;
 
 use super::prelude::*;
@@ -102,11 +103,11 @@ fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) 
         "Send these tickets to the buyer, and then mark them as sent. Your sales have the buyer's current address.";
     let wanted = |Sending { deadline, is_sent, is_off }: Sending| match kind {
         NewsKind::DeliverySent => is_sent,
-        NewsKind::DeliveryReaddressed => !is_off && (is_sent || deadline.ms > about.time_ms),
-        NewsKind::DeliveryMissed => !is_sent && deadline.ms <= about.time_ms,
+        NewsKind::DeliveryReaddressed => !is_off && (is_sent || ms(deadline) > about.time_ms),
+        NewsKind::DeliveryMissed => !is_sent && ms(deadline) <= about.time_ms,
         NewsKind::DeliveryStopped => !is_sent && is_off,
         NewsKind::DeliveryPostponed => !is_off,
-        _ => !is_sent && !is_off && deadline.ms > about.time_ms,
+        _ => !is_sent && !is_off && ms(deadline) > about.time_ms,
     };
     let (purchase, deadline) = order.deliveries(reader, wanted)?;
     let reason = if reader == order.buyer { t!(BUYER) } else { SELLER };

@@ -1,8 +1,11 @@
 //! A seller's daily summary of sales. The ledger collects it, and its event says that it is complete.
 
-use holdfast_events::wire::{Price, Time};
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::Rfc3339;
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::money::Currency;
+use holdfast_model::seat::SeatView;
+use holdfast_model::times::ms;
 use serde::Deserialize;
 
 use super::prelude::*;
@@ -14,7 +17,7 @@ pub(super) const TEMPLATES: &[Template] = &[SALES_SUMMARY];
 
 #[derive(Deserialize)]
 struct SummaryView {
-    from: Time,
+    from: Rfc3339,
     lines: Vec<LineView>,
 }
 
@@ -23,7 +26,7 @@ struct SummaryView {
 struct LineView {
     /// `None` for the shows that the summary does not name.
     name: Option<String>,
-    starts_at: Option<Time>,
+    starts_at: Option<Rfc3339>,
     time_zone: Option<String>,
     tickets: u64,
     amount: Price,
@@ -58,12 +61,13 @@ fn total(lines: &[LineView]) -> String {
 
 fn content(about: About<'_>, SummaryView { from, lines }: SummaryView) -> EmailContent {
     let (sold, total) = (tickets(lines.iter().map(|line| line.tickets).sum()), total(&lines));
-    let since = Zone::utc().show(from.ms).map(|shown| shown.to_string()).unwrap_or_default();
+    let since = Zone::utc().show(ms(from)).map(|shown| shown.to_string()).unwrap_or_default();
     let reason = "You receive this because you chose one summary a day. You can change that in your account.";
     let mut content = EmailContent::new(SALES_SUMMARY, about, format!("Your sales: {sold} for {total}"), reason)
         .says(format!("These are your sales since {since}, before refunds."));
     for LineView { name, starts_at, time_zone, tickets: count, amount, currency } in lines {
-        let show = Details { title: name.unwrap_or("Other events".into()), starts_at, time_zone, ..Details::default() };
+        let title = name.unwrap_or("Other events".into()).into();
+        let show = Details { title, seat: SeatView::starting(starts_at, None, time_zone) };
         content = content.line(format!("{} · {}", show.event_and_day(), tickets(count)), money(amount, currency));
     }
     EmailContent { unsubscribe: Some(Unsubscribe::Page(format!("{}/account/emails", about.site))), ..content }

@@ -26,7 +26,9 @@ fn set_order(routes: &Routes, status: &str, mut transfer: Value) {
         "orderId": order(), "requestedAt": "2023-11-14T22:13:20.000Z", "expiresAt": "2023-11-24T22:13:20.000Z",
         "bankTransfer": transfer, "customerLines": [{ "value": "Riverside Ltd" }], "currency": "USD",
         "net": 16.80, "tax": 3.19, "gross": 19.99, "rates": [{ "taxRate": "19", "net": 16.80, "tax": 3.19, "gross": 19.99 }],
-        "lines": [{ "title": "Gala", "resale": false, "taxRate": "19", "gross": 19.99 }],
+        "lines": [{
+            "ticketId": ticket(), "title": "Gala", "resale": false, "taxRate": "19", "net": 16.80, "tax": 3.19, "gross": 19.99,
+        }],
     });
     routes.set(request_path(), if status == "created" { 200 } else { 409 }, request);
 }

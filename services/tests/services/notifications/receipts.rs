@@ -9,10 +9,13 @@ use super::*;
 pub(super) fn document(kind: &str, label: &str, issued_ms: u64) -> Value {
     json!({
         "kind": kind, "label": label, "orderId": order(), "issuedAt": rfc3339(issued_ms), "method": "card",
+        "series": "A", "number": 1, "sellerId": seller(),
         "seller": { "name": "Riverside", "legalName": "Riverside Ltd", "address": "1 Quay\nBasel", "taxNumber": "CHE-1" },
         "currency": "USD", "net": 18.56, "tax": 1.43, "gross": 19.99,
         "rates": [{ "taxRate": "7.7", "net": 18.56, "tax": 1.43, "gross": 19.99 }],
-        "lines": [{ "title": "Gala", "resale": false, "taxRate": "7.7", "gross": 19.99 }],
+        "lines": [{
+            "ticketId": ticket(), "title": "Gala", "resale": false, "taxRate": "7.7", "net": 18.56, "tax": 1.43, "gross": 19.99,
+        }],
     })
 }
 

@@ -1,9 +1,10 @@
 //! A door, its guests and its conflicts as the API returns them, and the texts for a rejected ticket.
 
 use holdfast_language::t;
-use holdfast_model::days::DayView;
+use holdfast_model::days::{DayView, days_are_over, named_days_label};
 use holdfast_model::gates::{DayAdmission, HeldAddOn};
 use holdfast_model::questions::{AnswerValue, GuestAnswer};
+use holdfast_model::times::VenueTime;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -12,8 +13,8 @@ use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::markdown::label_text;
 use crate::ui::money::Count;
-use crate::ui::views::{Seat, SeatExt, days_are_over, named_days_label};
-use crate::ui::when::{Moment, MomentExt, VenueTime};
+use crate::ui::views::Seat;
+use crate::ui::when::{Moment, MomentExt};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
 pub fn reasons() -> [(&'static str, &'static str, &'static str); 18] {

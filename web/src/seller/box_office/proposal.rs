@@ -1,11 +1,13 @@
 //! The seats that the counter proposes for a number of tickets, so that staff see them before they take the money.
 
+use holdfast_model::labels::seats_label;
+
 use super::choice;
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::shop::shows::offer::BestSeats;
 use crate::ui::form::Form;
-use crate::ui::views::{Show, seats_label};
+use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
 /// Seats in one row.

@@ -20,7 +20,7 @@ use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::FormState;
 use crate::ui::money::{self, Count};
-use crate::ui::views::{SeatExt, Show, method_label};
+use crate::ui::views::{Show, method_label};
 use crate::ui::visit::Visit;
 
 /// An evening lasts until this hour of the next morning, at the venue.

@@ -13,7 +13,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::time_field;
-use crate::ui::views::{SeatExt, Show};
+use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
 #[derive(Template)]

@@ -16,7 +16,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Edits, Form, FormState, fresh_key};
 use crate::ui::money::Grouped;
 use crate::ui::time_field;
-use crate::ui::views::{Closed, SeatExt, Show};
+use crate::ui::views::{Closed, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

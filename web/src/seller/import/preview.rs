@@ -5,10 +5,10 @@ use holdfast_intake::file::{Listing, Ticket};
 use holdfast_intake::moment::Zone;
 use holdfast_intake::price::Price;
 use holdfast_ledger::money::Currency;
+use holdfast_model::labels::seat_label;
 use serde_json::Value;
 
 use crate::ui::money;
-use crate::ui::views::seat_label;
 
 /// Valid lines that the preview shows.
 const LINES_SHOWN: usize = 50;

@@ -6,6 +6,7 @@ use axum::response::Response;
 use holdfast_intake::price::Price;
 use holdfast_ledger::limits::{CAPACITY_MAX, NAMED_PRICES_MAX};
 use holdfast_ledger::money::Currency;
+use holdfast_model::labels::in_one_line;
 use serde_json::{Value, json};
 
 use super::add_on;
@@ -20,7 +21,7 @@ use crate::ui::form::{Edits, Form, FormState, fresh_key};
 use crate::ui::money::{self, AmountExt};
 use crate::ui::price;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Category, Show, in_one_line};
+use crate::ui::views::{Category, Show};
 use crate::ui::visit::Visit;
 
 /// Empty rows for additional named prices.

@@ -8,6 +8,7 @@ use holdfast_intake::text::guard_formula;
 use holdfast_language::sentence;
 use holdfast_ledger::identity::normalised;
 use holdfast_model::discounts::{CodeView, DiscountView};
+use holdfast_model::labels::in_one_line;
 use http::{Uri, header};
 use serde_json::json;
 
@@ -20,7 +21,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{AmountExt, Grouped};
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::{Show, in_one_line};
+use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 

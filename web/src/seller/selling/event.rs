@@ -21,7 +21,7 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::money;
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Seat, SeatExt, Show, ShowList, Ticket};
+use crate::ui::views::{Seat, Show, ShowList, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 /// Pages of 100 of a show's tickets that are read, for each status.

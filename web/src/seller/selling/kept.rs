@@ -8,6 +8,7 @@ use axum::response::Response;
 use futures_util::future::join_all;
 use holdfast_intake::{ParseError, seats};
 use holdfast_ledger::identity::normalised;
+use holdfast_model::labels::seat_label;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -18,7 +19,7 @@ use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::views::{Show, Ticket, seat_label};
+use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
 
 /// The most seats that one form changes, and how many change at the same time.

@@ -3,7 +3,7 @@
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::listing_link::form_for;
-use crate::ui::views::{Seat, SeatExt, ShowList, Ticket};
+use crate::ui::views::{Seat, ShowList, Ticket};
 use crate::ui::visit::Visit;
 
 /// Events that are offered before a search, and for one.

@@ -54,7 +54,7 @@ use crate::ui::chrome::{Chrome, ok};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::price::{self, PriceText};
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::{SeatExt, Ticket};
+use crate::ui::views::Ticket;
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 

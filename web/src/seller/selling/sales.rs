@@ -20,7 +20,7 @@ use crate::seller::csv_file::{self, CsvRows};
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::money::{self, Amount, AmountExt};
-use crate::ui::views::{SeatExt, order_number};
+use crate::ui::views::order_number;
 use crate::ui::visit::Visit;
 use crate::ui::when::{Moment, MomentExt};
 

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_model::times::VenueTime;
 use serde::Deserialize;
 
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::money::{self, Count};
-use crate::ui::views::{Seat, SeatExt};
-use crate::ui::when::{Moment, MomentExt, VenueTime};
+use crate::ui::views::Seat;
+use crate::ui::when::{Moment, MomentExt};
 
 /// Events in the list of totals. The file has all.
 const EVENTS_MAX: usize = 50;

@@ -10,7 +10,7 @@ use super::chart::Chart;
 use crate::client::error::PageError;
 use crate::ui::money::{self, Count};
 use crate::ui::views::takings::Takings;
-use crate::ui::views::{Counts, SeatExt, Show};
+use crate::ui::views::{Counts, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

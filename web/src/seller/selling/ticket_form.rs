@@ -22,7 +22,7 @@ use crate::ui::money::AmountExt;
 use crate::ui::price::{self, PriceText};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::time_field;
-use crate::ui::views::{SeatExt, Ticket};
+use crate::ui::views::Ticket;
 use crate::ui::visit::{Visit, go, sign_in_to};
 use crate::ui::when::{Moment, MomentExt};
 

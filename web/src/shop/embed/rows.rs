@@ -1,12 +1,13 @@
 //! The rows that the embedded script shows, with finished texts.
 
-use holdfast_intake::display::kind_with_days;
 use holdfast_language::t;
 use holdfast_ledger::show_times::lasts_several_days;
+use holdfast_model::display::kind_with_days;
+use holdfast_model::labels::in_one_line;
 use serde::Serialize;
 
 use crate::shop::shows::kinds::Kind;
-use crate::ui::views::{Card, Category, Closed, Show, in_one_line};
+use crate::ui::views::{Card, Category, Closed, Show};
 use crate::ui::when::MomentExt;
 
 /// A link to the page of a show. All its texts but the title may be empty.

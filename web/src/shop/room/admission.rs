@@ -1,11 +1,12 @@
 //! What a show's pages say about the way in: the start of the sale, the waiting room, and the visitor's turn.
 
+use holdfast_model::times::VenueTime;
 use serde::Deserialize;
 
 use super::view::route;
 use crate::ui::views::{Closed, Show};
 use crate::ui::visit::Visit;
-use crate::ui::when::{self, Moment, MomentExt, VenueTime};
+use crate::ui::when::{self, Moment, MomentExt};
 
 /// The start of a sale, as the show's pages and its room's page write it.
 pub struct Opening {

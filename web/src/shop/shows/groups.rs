@@ -1,11 +1,12 @@
 //! Tickets of an open show that are offered together.
 
-use holdfast_intake::display;
 use holdfast_language::t;
+use holdfast_model::display;
+use holdfast_model::labels::in_one_line;
 
 use crate::ui::money;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{SeatExt, Ticket, in_one_line};
+use crate::ui::views::Ticket;
 
 /// Precedes the kind of a group in its form field.
 const KIND: &str = "kind:";

@@ -1,14 +1,15 @@
 //! What every show's page says about the show: picture, name, date, venue, description, other dates and
 //! resale offers.
 
+use holdfast_model::labels::in_one_line;
 use holdfast_model::organisers::LogoView;
+use holdfast_model::times::VenueTime;
 
 use super::dates;
 use crate::client::api::encoded;
 use crate::shop::resale::{ResaleOffers, resale_offers};
-use crate::ui::views::{Card, Show, in_one_line};
+use crate::ui::views::{Card, Show};
 use crate::ui::visit::Visit;
-use crate::ui::when::VenueTime;
 
 /// Dates of a production that one page lists, its own included.
 const DATES: &str = "13";

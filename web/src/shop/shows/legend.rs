@@ -118,7 +118,7 @@ impl Legend {
             discounted: String::new(),
             shape: SHAPES[self.swatches.len() % SHAPES.len()],
             colour: self.swatches.len() % COLOURS,
-            is_wheelchair: holdfast_intake::display::names_wheelchair_spaces(name),
+            is_wheelchair: holdfast_model::display::names_wheelchair_spaces(name),
             is_restricted: has(&RESTRICTED),
         });
     }

@@ -23,7 +23,7 @@ use super::unpaid;
 use super::view::View;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
-use crate::ui::views::{SeatExt, Show, Ticket};
+use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
 
 /// Returns whether a view has seats, and not only sections. A large plan with one section opens on that one.

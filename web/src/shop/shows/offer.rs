@@ -1,11 +1,12 @@
 //! One category of an organised show, as it is offered to a party.
 
 use holdfast_language::t;
+use holdfast_model::labels::seats_label;
 use serde::Deserialize;
 
 use super::kinds::{Kind, PARTY_MAX, fingerprint, party_max, standard_field};
 use crate::client::api::query;
-use crate::ui::views::{Category, Show, seats_label};
+use crate::ui::views::{Category, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::Moment;
 

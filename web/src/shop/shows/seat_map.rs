@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::{IntoResponse, Response};
 use holdfast_language::t;
+use holdfast_model::labels::seats_label;
 use http::request::Parts;
 use http::{StatusCode, Uri};
 
@@ -27,7 +28,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::steps::STEPS;
-use crate::ui::views::{Show, seats_label};
+use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]

@@ -11,7 +11,7 @@ use super::kinds::{Kind, party_max, steps_note};
 use crate::client::api::encoded;
 use crate::ui::form::{Form, FormState};
 use crate::ui::steps::{self, STEPS, Steps};
-use crate::ui::views::{SeatExt, Show, Ticket};
+use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
 
 /// Starts the name of the field with the price of a seat, and is followed by its ticket.

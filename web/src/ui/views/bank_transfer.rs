@@ -3,10 +3,11 @@
 use holdfast_events::bank_reference::in_groups;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_language::t;
+use holdfast_model::times::VenueTime;
 
-use super::{Order, OrderExt, SeatExt};
+use super::{Order, OrderExt};
 use crate::ui::money::AmountExt;
-use crate::ui::when::{Moment, MomentExt, VenueTime};
+use crate::ui::when::{Moment, MomentExt};
 
 pub trait BankTransferExt {
     /// Returns whether its lock is live, and waits for a bank transfer.

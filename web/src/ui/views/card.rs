@@ -1,11 +1,11 @@
 //! A show in a list, and at the top of its page: a picture or a poster, name, date, venue and the lowest price.
 
 use holdfast_language::t;
+use holdfast_model::times::VenueTime;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::show::{Picture, Show};
 use crate::ui::money::AmountExt;
-use crate::ui::when::VenueTime;
 
 /// The colour schemes of posters in the stylesheet, and as many motifs.
 const POSTERS: u64 = 8;

@@ -1,28 +1,10 @@
 //! The days of a show, and the categories that admit on some of them or share a capacity.
 
-use holdfast_intake::display;
 use holdfast_language::t;
-use holdfast_model::days::DayView;
+use holdfast_model::days::{DayView, days_label, named_days_label};
 
 use super::show::{Category, Show};
 use crate::ui::money::Count;
-use crate::ui::when::MomentExt;
-
-/// Names days: `Sat 5 Jul and Sun 6 Jul`.
-pub fn days_label<'a>(days: impl IntoIterator<Item = &'a DayView>) -> String {
-    display::days(days.into_iter().map(|day| (day.number, day.date.as_str())))
-}
-
-/// Names the days of a show that have these numbers.
-pub fn named_days_label(all: &[DayView], numbers: &[u32]) -> String {
-    days_label(all.iter().filter(|day| numbers.contains(&day.number)))
-}
-
-/// Returns whether there are days, and all have ended.
-pub fn days_are_over<'a>(days: impl IntoIterator<Item = &'a DayView>, now_ms: u64) -> bool {
-    let end_ms = days.into_iter().last().and_then(|day| day.ends_at?.ms());
-    end_ms.is_some_and(|end_ms| end_ms <= now_ms)
-}
 
 impl Category {
     pub fn is_add_on(&self) -> bool {

@@ -4,11 +4,9 @@ mod bank_transfer;
 mod card;
 mod days;
 mod issued;
-mod labels;
 mod named_price;
 pub mod open_payment;
 mod order;
-pub mod receipt;
 mod refunds;
 mod seat;
 mod show;
@@ -18,15 +16,13 @@ mod ticket;
 
 pub use bank_transfer::BankTransferExt;
 pub use card::Card;
-pub use days::{days_are_over, named_days_label};
 pub use holdfast_events::order_number::{order_id, order_number};
 pub use issued::{IssuedExt, method_label};
-pub use labels::{in_one_line, seat_label, seats_label};
 pub use named_price::NamedPrice;
 pub use order::{Line, LineExt, OrderExt, PaymentExt, RefundRequestExt};
 pub use order::{Order, Payment, Unchanged, decline_message, row_label};
 pub use refunds::{OrderRefundsExt, RefundExt};
-pub use seat::{Counted, Seat, SeatExt, when_of};
+pub use seat::{Counted, Seat, event_page, when_of};
 pub use show::{Category, Closed, Counts, Show, ShowList, Waiting, WaitingExt};
 pub use ticket::Ticket;
 

@@ -3,14 +3,17 @@
 use holdfast_events::wire::refunds::{IssueMethod, RefundState};
 use holdfast_events::wire::types::{CancelReason, OrderStatus, RefundStatus};
 use holdfast_language::t;
-use holdfast_model::orders::{LineView, OrderView, SeenTicket};
+use holdfast_model::labels::{in_one_line, seats_label};
+use holdfast_model::orders::{LineView, OrderView};
 use holdfast_model::payments::PaymentView;
 use holdfast_model::refunds::RefundRequestView;
+use holdfast_model::seen_ticket::SeenTicket;
+use holdfast_model::times::VenueTime;
 
-use super::{BankTransferExt, Counted, Seat, SeatExt, in_one_line, order_number, seats_label, when_of};
+use super::{BankTransferExt, Counted, Seat, order_number, when_of};
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::when;
-use crate::ui::when::{MomentExt, VenueTime};
+use crate::ui::when::MomentExt;
 use std::collections::BTreeMap;
 
 /// The usual maximum duration of an authorisation, in seconds.

@@ -7,7 +7,7 @@ use holdfast_ledger::id::TicketId;
 use holdfast_model::refunds::RefundView;
 
 use super::order::{Line, Order};
-use super::{BankTransferExt, LineExt, OrderExt, RefundRequestExt, SeatExt};
+use super::{BankTransferExt, LineExt, OrderExt, RefundRequestExt};
 use crate::ui::money;
 use crate::ui::when::{Moment, MomentExt};
 
@@ -146,7 +146,7 @@ impl OrderRefundsExt for Order {
             line.seat.starts().filter(|_| !self.dates().is_empty()).map(|starts| starts.local).unwrap_or_default();
         let holder = line.holder_name.as_deref().unwrap_or_default().into();
         let parts = [holder, line.title.to_string(), line.seat.place_beside(&line.title), date];
-        short.unwrap_or_else(|| super::in_one_line(&parts))
+        short.unwrap_or_else(|| holdfast_model::labels::in_one_line(&parts))
     }
 
     fn is_all_refunding(&self) -> bool {

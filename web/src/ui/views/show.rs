@@ -3,24 +3,25 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
 use holdfast_language::t;
 use holdfast_ledger::entities::BUYER_NAME_ID;
 use holdfast_model::bank_transfers::{BankObstacleName, BankTermsView};
 use holdfast_model::days::DayView;
 use holdfast_model::discounts::ShowDiscountView;
+use holdfast_model::display::{self, RefundDeadline, ShowNotes};
 use holdfast_model::prices::CurrentPriceView;
 use holdfast_model::questions::QuestionView;
 use holdfast_model::shows::{CategoryView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView};
+use holdfast_model::times::VenueTime;
 use serde::Deserialize;
 use serde_json::json;
 
 use super::named_price::NamedPrice;
-use super::seat::{Seat, SeatExt};
+use super::seat::Seat;
 use crate::client::api::{Api, encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::money::{Amount, AmountExt, Count, Grouped};
-use crate::ui::when::{Moment, MomentExt, VenueTime};
+use crate::ui::when::{Moment, MomentExt};
 
 /// Why a show sells nothing at the moment.
 pub type Closed = SaleClosed;

@@ -1,16 +1,16 @@
 //! Tickets, as the API returns them.
 
 use holdfast_events::wire::types::TicketStatus;
-use holdfast_intake::display::kind_with_days;
 use holdfast_language::t;
-use holdfast_model::days::DaysView;
+use holdfast_model::days::{DaysView, days_label};
+use holdfast_model::display::kind_with_days;
 use holdfast_model::tickets::TicketView;
+use holdfast_model::times::VenueTime;
 use serde::Deserialize;
 
-use super::days::days_label;
-use super::seat::{Seat, SeatExt};
+use super::seat::Seat;
 use crate::ui::money::{Amount, AmountExt};
-use crate::ui::when::{Moment, VenueTime};
+use crate::ui::when::Moment;
 
 /// A ticket, with its seat in one member and its ids as they appear in forms and paths.
 #[derive(Debug, Clone, Deserialize)]
@@ -117,7 +117,7 @@ impl Ticket {
             place if place.is_empty() => {
                 kind_with_days(&self.title, &days_label(&admits.day_times), admits.is_add_on())
             }
-            place => super::in_one_line(&[place, kind]),
+            place => holdfast_model::labels::in_one_line(&[place, kind]),
         }
     }
 

@@ -18,7 +18,6 @@ use crate::ui::downloads::pdf_of_documents;
 use crate::ui::form::Form;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::order_number;
-use crate::ui::views::receipt::printed;
 use crate::ui::visit::{Visit, go};
 
 #[derive(Template)]
@@ -61,7 +60,7 @@ impl DocumentsPage {
             chrome,
             order_id: encoded(id),
             number: order_number(id),
-            documents: views.iter().map(printed).collect(),
+            documents: views.iter().map(ReceiptView::printed).collect(),
             is_buyer,
             notice: "",
             alert: String::new(),
@@ -95,7 +94,7 @@ pub async fn pdf(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Respo
     let views = read(&visit, &id).await?;
 
     let documents: Vec<Receipt> =
-        views.iter().filter(|it| number.is_empty() || it.label == number).map(printed).collect();
+        views.iter().filter(|it| number.is_empty() || it.label == number).map(ReceiptView::printed).collect();
     let name = match &documents[..] {
         [] => return Err(PageError::no_page()),
         [one] => one.file_name(),

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use holdfast_api::for_pages::CalendarKey;
-use holdfast_intake::display::ShowNotes;
 use holdfast_language::Locale;
 use holdfast_model::days::DayView;
+use holdfast_model::display::ShowNotes;
 use holdfast_printing::{calendar, pdf};
 use http::header;
 
@@ -19,7 +19,7 @@ use crate::shop::calendar::calendar_file;
 use crate::ui::downloads::{PRINTING, attachment};
 use crate::ui::held::{Held, HeldExt};
 use crate::ui::money::AmountExt;
-use crate::ui::views::{SeatExt, Show, Ticket};
+use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -92,7 +92,7 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
 fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: holdfast_printing::Code) -> pdf::Ticket {
     let ShowNotes { doors, seller, refund_rule, is_daily } = shows.notes(&ticket);
     let refund_rule =
-        if ticket.seat.delivery.is_some() { holdfast_intake::display::sellers_code().into() } else { refund_rule };
+        if ticket.seat.delivery.is_some() { holdfast_model::display::sellers_code().into() } else { refund_rule };
     pdf::Ticket {
         show: ticket.name().into(),
         kind: ticket.kind(),

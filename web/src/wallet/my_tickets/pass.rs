@@ -14,7 +14,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::held::{Group, Held, HeldExt, ShowFacts};
 use crate::ui::money::AmountExt;
 use crate::ui::ticket_actions::HeldActionsExt;
-use crate::ui::views::{Order, Seat, SeatExt};
+use crate::ui::views::{Order, Seat};
 use crate::ui::visit::{Visit, go};
 
 /// Tickets of one page. Each code is about a kilobyte, compressed.

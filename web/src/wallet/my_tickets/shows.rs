@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_intake::display::ShowNotes;
 use holdfast_ledger::id::ShowId;
+use holdfast_model::display::ShowNotes;
 
 use crate::client::error::PageError;
 use crate::ui::held::Held;

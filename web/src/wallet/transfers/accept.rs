@@ -15,7 +15,7 @@ use crate::client::error::PageError;
 use crate::shop::guest;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::views::{Counted, SeatExt};
+use crate::ui::views::Counted;
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]

@@ -14,7 +14,6 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
 use crate::ui::money::AmountExt;
 use crate::ui::ticket_actions::HeldActionsExt;
-use crate::ui::views::SeatExt;
 use crate::ui::visit::{Visit, go};
 
 #[derive(Template)]

@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_language::t;
+use holdfast_model::labels::in_one_line;
 use holdfast_model::transfers::Status;
 use http::{StatusCode, Uri};
 use serde_json::json;
@@ -15,7 +16,6 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
 use crate::ui::ticket_actions::HeldActionsExt;
-use crate::ui::views::{SeatExt, in_one_line};
 use crate::ui::visit::{Visit, go};
 
 /// The query of the transfer's page after an offer whose email was withheld.

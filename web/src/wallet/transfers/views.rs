@@ -1,14 +1,13 @@
 //! Held tickets and transfers, as the API returns them.
 
+use holdfast_model::times::VenueTime;
 use holdfast_model::transfers::{OfferedTicket, TransferView};
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::held::Held;
 use crate::ui::ticket_actions::HeldActionsExt;
-use crate::ui::views::SeatExt;
 use crate::ui::visit::Visit;
-use crate::ui::when::VenueTime;
 
 /// A ticket's name and seat.
 pub type Named = OfferedTicket<'static>;

@@ -110,7 +110,7 @@ pub async fn import(
         price: show.currency.display(category.price_minor),
         prices: Vec::new(),
         capacity: None,
-        by_name_only: holdfast_intake::display::names_wheelchair_spaces(&category.name),
+        by_name_only: holdfast_model::display::names_wheelchair_spaces(&category.name),
     });
     let priced = priced.map(|new| PricedCategory { tax_rate: show.tax_rate(), ..PricedCategory::plain(new) });
     let (ids, created_at) = add_categories(&app, &caller, id, ids, copied.unwrap_or_else(|| priced.collect())).await?;

@@ -103,7 +103,7 @@ impl Stock {
 
 /// Returns the body of `POST /api/shows/{id}/categories` for a seated category.
 fn category(form: &Form, name: &str, price: &Price) -> Result<Value, PageError> {
-    let by_name_only = holdfast_intake::display::names_wheelchair_spaces(name);
+    let by_name_only = holdfast_model::display::names_wheelchair_spaces(name);
     let mut body = json!({ "name": name, "price": price.plain(), "byNameOnly": by_name_only });
     if !form.get(TAX_RATE).is_empty() {
         let invalid = |error: TaxRateError| PageError::field(TAX_RATE, "invalid", &error.to_string());

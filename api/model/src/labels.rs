@@ -1,6 +1,6 @@
 //! The labels of seats and events.
 
-use holdfast_intake::display;
+use crate::display;
 
 /// Returns the given parts in one line: `Sun 25 Jul 2027, 19:10 Los Angeles time · Dodger Stadium · $62.00`.
 pub fn in_one_line(parts: &[String]) -> String {
@@ -29,7 +29,7 @@ pub fn seats_label(section: &str, row: &str, labels: &[&str]) -> String {
 }
 
 /// Returns the parts of a place that `title` does not contain: `Row 4, seat 7` for the title `Cubs, section 12`.
-pub(super) fn place_beside(title: &str, section: Option<&str>, row: Option<&str>, seat: Option<&str>) -> String {
+pub(crate) fn place_beside(title: &str, section: Option<&str>, row: Option<&str>, seat: Option<&str>) -> String {
     let known = words(title);
     let is_new = |label: String| {
         let label = words(&label);
@@ -49,7 +49,7 @@ fn words(text: &str) -> Vec<String> {
 }
 
 /// Names the event and its venue next to a ticket's title. Parts that the title already contains are left out.
-pub(super) fn event_label(title: &str, event: Option<&str>, venue: Option<&str>) -> String {
+pub(crate) fn event_label(title: &str, event: Option<&str>, venue: Option<&str>) -> String {
     let given = [event, venue].into_iter().flatten();
     let is_in_title =
         |words: &str| title.strip_prefix(words).is_some_and(|rest| rest.is_empty() || rest.starts_with(", "));
