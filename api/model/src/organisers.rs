@@ -48,7 +48,7 @@ pub struct SellerView {
 }
 
 /// A JPEG file with a white background, of at most 480 by 96 pixels.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = Logo)]
 pub struct LogoView {
     pub url: String,

@@ -7,6 +7,7 @@ use axum::response::Response;
 use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::query;
+use holdfast_model::services::UnsubscribeLink;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -35,12 +36,6 @@ pub fn routes() -> ApiRoutes {
 struct Watch {
     sub: UserId,
     ticket: TicketId,
-}
-
-/// The URL for `List-Unsubscribe`. A `POST` to it ends the watch.
-#[derive(Serialize, ToSchema)]
-struct UnsubscribeLink {
-    url: String,
 }
 
 /// `GET /api/services/users/:id/watches/:ticket`: returns the link that ends a user's watch of a ticket. Returns 404

@@ -8,6 +8,7 @@ use holdfast_ledger::id::{OrderId, RequestId, TicketId, UserId, WebhookId};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::query;
 use holdfast_model::orders::OrderView;
+use holdfast_model::services::{ContactView, LinkView};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -43,35 +44,6 @@ pub async fn order(
     let details = OrderDetails::of(&app, &[(id, &order)]).await;
     let view = order_view(id, &order, seen.time, seen.extensions_max, &details);
     Ok(json(StatusCode::OK, &view, seen.index))
-}
-
-/// The email address of a user.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Contact)]
-#[serde(rename_all = "camelCase")]
-struct ContactView {
-    #[schema(value_type = EntityId)]
-    id: UserId,
-    /// `null` for an erased account.
-    email: Option<String>,
-    verified: bool,
-    banned: bool,
-    erased: bool,
-    /// Whether an operator has approved the account as a seller, so that no daily limit applies to its buyers' emails.
-    approved: bool,
-    /// The URL that opens the orders which the email is about. Present for a guest who has given an address.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    guest_link: Option<String>,
-    /// `true`: for an hour, that link proves the address and opens all its orders.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
-    guest_link_proves: bool,
-    /// The language that the user has used last.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    language: Option<String>,
-    /// Present if the user gets one summary a day of the sales after this time, in place of an email for each.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    sales_summary_since: Option<Rfc3339>,
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -152,17 +124,6 @@ request! {
     }
 }
 
-/// A link to put in an email. Opening it confirms the recipient's request.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Link)]
-#[serde(rename_all = "camelCase")]
-struct LinkView {
-    /// `reset` or `verify`.
-    purpose: &'static str,
-    url: String,
-    expires_at: Rfc3339,
-}
-
 /// `POST /api/services/users/:id/link` `{request}`: returns a freshly signed link for an email request. Returns 404
 /// once the request is used or expired.
 #[utoipa::path(
@@ -182,7 +143,7 @@ pub async fn link(
     let request = errors.require(request, "request", "Invalid value");
     let link = mailed_link(&app, user, errors.settle(request)?).await?;
     let link = link.ok_or_else(|| ApiError::not_found("request_not_found"))?;
-    let view = LinkView { purpose: link.purpose, url: link.url, expires_at: rfc3339(link.expires_ms) };
+    let view = LinkView { purpose: link.purpose.into(), url: link.url, expires_at: rfc3339(link.expires_ms) };
     let index = app.node.status().applied_index;
     Ok(json(StatusCode::OK, &view, index))
 }

@@ -4,10 +4,11 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Service;
 use holdfast_ledger::query;
+use holdfast_model::services::EventLineage;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use crate::app::App;
 use crate::extract::QueryOf;
@@ -20,12 +21,6 @@ use crate::wire::headers::json;
 pub struct EventQuery {
     /// The number of an event. Default: 1.
     seq: Option<u64>,
-}
-
-#[derive(Serialize, ToSchema)]
-struct EventLineage {
-    /// `null` if the ledger has stored no event from that number on.
-    lineage: Option<u16>,
 }
 
 /// `GET /api/services/event-lineage`: returns the lineage of the first stored event from a number on. An event with

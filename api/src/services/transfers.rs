@@ -7,9 +7,8 @@ use holdfast_ledger::entities::TransferStatus;
 use holdfast_ledger::id::TransferId;
 use holdfast_ledger::outcome::{Refusal, TransferRefusal};
 use holdfast_ledger::query;
+use holdfast_model::services::TransferInvitation;
 use http::StatusCode;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
 use crate::extract::roles::ServiceCaller;
@@ -18,19 +17,6 @@ use crate::routes::transfers::link;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-
-/// The data for the email about an open transfer.
-#[serde_with::skip_serializing_none]
-#[derive(Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-struct TransferInvitation {
-    email: String,
-    link: String,
-    /// The sender's email address, if it is verified.
-    sender_email: Option<String>,
-    /// The address that the sender has given, if it is not verified.
-    unverified_sender_email: Option<String>,
-}
 
 /// `GET /api/services/transfers/:id`: returns the recipient's address and the link of an open transfer by email.
 /// Returns 404 for any other transfer.

@@ -5,13 +5,14 @@ use holdfast_ledger::id::TicketId;
 use holdfast_model::amounts::price;
 use holdfast_model::days::DayView;
 use holdfast_model::display::{ShowNotes, kind_with_days};
+use holdfast_model::passes::CalendarKey;
 use holdfast_model::times::ms;
 use holdfast_printing::{Code, calendar, pdf, receipt};
 
 use super::brand::Brand;
 use super::content::{CancelledEntry, EmailContent};
 use super::format::Details;
-use super::passes::{CalendarKey, Pass};
+use super::passes::Pass;
 
 #[derive(Default)]
 pub(super) struct Attachments {
@@ -81,7 +82,7 @@ fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
 }
 
 fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
-    let details = &pass.details;
+    let details = &pass.details();
     let text = |text: Option<&str>| text.unwrap_or_default().to_string();
     let (venue, ShowNotes { doors, seller, refund_rule, is_daily }) = described(content, details);
     let refund_rule =
@@ -115,7 +116,7 @@ fn entries(content: &EmailContent) -> Vec<calendar::Entry> {
     let own = content.passes.as_deref().unwrap_or_default();
     let others = content.other_passes.iter().filter(|other| own.iter().any(|pass| pass.calendar == other.calendar));
     let of_pass =
-        |pass: &Pass| entry(content, &pass.calendar, &pass.details, format!("/my/tickets/{}", pass.ticket_id));
+        |pass: &Pass| entry(content, &pass.calendar, &pass.details(), format!("/my/tickets/{}", pass.ticket_id));
     own.iter().chain(others).filter_map(of_pass).collect()
 }
 

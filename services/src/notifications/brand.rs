@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use holdfast_events::consumer::HandlerError;
 use holdfast_language::Locale;
+use holdfast_model::organisers::LogoView;
 use serde::Deserialize;
 
 use super::lookup::{found, trouble};
@@ -30,13 +31,6 @@ pub(super) struct Brand {
     pub(super) logo_name: String,
     /// The URL of the pages. `None` if the node does not report it.
     pub(super) public_url: Option<String>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-pub(super) struct LogoView {
-    pub(super) url: String,
-    pub(super) width: u32,
-    pub(super) height: u32,
 }
 
 #[derive(Deserialize)]

@@ -13,10 +13,11 @@ use holdfast_model::bank_transfers::PaymentRequestView;
 use holdfast_model::bookings::ReceiptView;
 use holdfast_model::days::{DayView, named_days};
 use holdfast_model::display::ShowNotes;
+use holdfast_model::passes::CalendarKey;
 
 use super::format::Details;
 use super::origin::Origin;
-use super::passes::{CalendarKey, Pass};
+use super::passes::Pass;
 use super::shows::ShowFacts;
 
 pub(super) const BUYER: &str = "email-ordered-tickets-address";

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_events::consumer::HandlerError;
-use holdfast_events::wire::Time;
 use holdfast_ledger::id::{OrderId, UserId};
-use serde::Deserialize;
+use holdfast_model::services::ContactView;
+use holdfast_model::times::ms;
 use serde::de::IgnoredAny;
 
 use super::brand::BrandCache;
@@ -26,24 +26,6 @@ use crate::client::{RequestError, Signed};
 const REFUSED_PAUSE_MIN: Duration = Duration::from_secs(10);
 /// The maximum backoff of an email.
 pub(super) const RETRY_MAX: Duration = Duration::from_secs(300);
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct ContactView {
-    /// The URL that opens the email's orders for a guest.
-    guest_link: Option<String>,
-    #[serde(default)]
-    guest_link_proves: bool,
-    email: Option<String>,
-    #[serde(default)]
-    verified: bool,
-    banned: bool,
-    erased: bool,
-    #[serde(default)]
-    approved: bool,
-    /// The time since which the user's sales go into a daily summary.
-    sales_summary_since: Option<Time>,
-}
 
 /// Sends emails to their recipients.
 #[derive(Clone)]
@@ -68,7 +50,7 @@ impl Delivery {
             count(content, "no_reader");
             return Ok(());
         };
-        if content.is_in_summary && contact.sales_summary_since.is_some_and(|since| since.ms < content.time_ms) {
+        if content.is_in_summary && contact.sales_summary_since.is_some_and(|since| ms(since) < content.time_ms) {
             return Ok(());
         }
         let content = match &contact.guest_link {

@@ -126,7 +126,7 @@ impl Rendering<'_> {
     /// Returns the note about the codes of loose tickets, if the email has one.
     fn sellers_code(&self) -> Option<&'static str> {
         let mut passes = self.content.passes.iter().flatten();
-        passes.any(|pass| pass.details.seat.delivery.is_some()).then_some(holdfast_model::display::sellers_code())
+        passes.any(|pass| pass.seat.delivery.is_some()).then_some(holdfast_model::display::sellers_code())
     }
 
     /// Returns how often a code admits.

@@ -2,7 +2,7 @@
 
 use holdfast_events::consumer::HandlerError;
 use holdfast_ledger::lineage::is_before_restore;
-use serde::Deserialize;
+use holdfast_model::services::EventLineage;
 
 use super::lookup::found;
 use crate::client::Signed;
@@ -15,11 +15,6 @@ pub(super) struct Origin {
     pub index: u64,
 }
 
-#[derive(Deserialize)]
-struct StoredEvent {
-    lineage: Option<u16>,
-}
-
 impl Origin {
     /// Returns whether a restore has undone the event. Call it after the email's reads: their log index shows whether
     /// there was any restore, and only then does this cost a request.
@@ -29,7 +24,7 @@ impl Origin {
         if !is_before_restore(self.index, api.log_index()) {
             return Ok(false);
         }
-        let stored = found(api.get::<StoredEvent>(&format!("/api/services/event-lineage?seq={}", self.seq)).await)?;
+        let stored = found(api.get::<EventLineage>(&format!("/api/services/event-lineage?seq={}", self.seq)).await)?;
         Ok(stored.is_some_and(|stored| stored.lineage != Some(self.lineage)))
     }
 }

@@ -6,42 +6,15 @@
 use std::collections::BTreeSet;
 
 use holdfast_events::consumer::HandlerError;
-use holdfast_events::wire::Price;
-use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
-use holdfast_ledger::money::Currency;
-use serde::Deserialize;
+use holdfast_model::passes::PassView;
 
-use super::format::Details;
 use super::lookup::found;
 use crate::client::Signed;
 
 /// A ticket with its valid code.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct Pass {
-    pub(super) ticket_id: TicketId,
-    pub(super) order_id: OrderId,
-    #[serde(flatten)]
-    pub(super) details: Details,
-    /// `None` if the holder has received the ticket from somebody else.
-    pub(super) price: Option<Price>,
-    pub(super) currency: Currency,
-    pub(super) holder_name: Option<String>,
-    /// Whether a required question about the ticket has no answer.
-    #[serde(default)]
-    pub(super) lacks_answers: bool,
-    /// The text in the QR code's URL.
-    pub(super) code: String,
-    pub(super) calendar: CalendarKey,
-}
-
-/// The identity and the revision of a ticket's calendar entry.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-pub(super) struct CalendarKey {
-    pub(super) id: String,
-    pub(super) sequence: u64,
-}
+pub(super) type Pass = PassView<'static>;
 
 /// Returns those of `tickets` that `holder` has a valid code for. `None` if the node runs a build without the route.
 pub(super) async fn read(

@@ -5,11 +5,11 @@ use holdfast_events::wire::time::Rfc3339;
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_model::days::DayView;
 use holdfast_model::display::{self, RefundDeadline, ShowNotes};
+use holdfast_model::organisers::LogoView;
 use holdfast_model::seat::SeatView;
 use holdfast_model::times::ms;
 use serde::Deserialize;
 
-use super::brand::LogoView;
 use super::content::EmailContent;
 use super::format::Details;
 use super::lookup::found;

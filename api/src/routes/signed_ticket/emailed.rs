@@ -1,24 +1,24 @@
 //! The codes that the notifications service puts into emails. It fetches them when it renders one, so no event contains
 //! a code.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_ledger::command::Service;
-use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
+use holdfast_ledger::id::{ShowId, TicketId, UserId};
 use holdfast_ledger::limits::{GUEST_ORDERS_MAX, ORDER_TICKETS_MAX};
-use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, HeldTicket, HeldTickets, LastShow};
 use holdfast_ledger::show_times::CURRENT_MS;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
-use holdfast_model::display;
+use holdfast_model::passes::{CalendarKey, PassView};
 use holdfast_model::seat::SeatView;
 use http::StatusCode;
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use super::code;
 use crate::app::{App, Ledger};
@@ -27,7 +27,6 @@ use crate::extract::{Fresh, PathText, QueryOf, ReadQuery};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// The number of a user's newest orders in which their upcoming and other tickets are looked for.
 const NEWEST_ORDERS_MAX: usize = GUEST_ORDERS_MAX as usize;
@@ -58,56 +57,6 @@ fn has_organised_ticket(state: &Ledger, tickets: &[TicketId]) -> Result<bool, St
         }
     }
     Ok(false)
-}
-
-/// What identifies a ticket's entry in a calendar.
-#[derive(Clone, Serialize, ToSchema)]
-#[schema(as = CalendarKey)]
-pub struct CalendarKey {
-    /// Stays the same when the show moves.
-    pub id: String,
-    /// Increases when the show moves.
-    pub sequence: u64,
-}
-
-impl CalendarKey {
-    /// For the tickets of an organised show, which never move to another show. It is the key of the show's own entry.
-    pub fn of_show(show: &str, version: u64) -> CalendarKey {
-        CalendarKey { id: display::calendar_id_of_show(show), sequence: version }
-    }
-
-    /// For a loose ticket, which has its own date.
-    pub fn of_ticket(order: &str, ticket: &str, version: u64) -> CalendarKey {
-        CalendarKey { id: display::calendar_id_of_ticket(order, ticket), sequence: version }
-    }
-}
-
-/// A ticket with its valid code.
-#[serde_with::skip_serializing_none]
-#[derive(Serialize, ToSchema)]
-#[schema(as = EmailedTicket)]
-#[serde(rename_all = "camelCase")]
-struct PassView<'a> {
-    #[schema(value_type = EntityId)]
-    ticket_id: TicketId,
-    #[schema(value_type = EntityId)]
-    order_id: OrderId,
-    title: &'a str,
-    /// The price paid. Absent if the ticket was received.
-    price: Option<Price>,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    #[serde(flatten)]
-    seat: SeatView<'a>,
-    /// The ticket's own name, if its show asks for one.
-    holder_name: Option<&'a str>,
-    /// `true` if a required question about the ticket has no answer.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
-    lacks_answers: bool,
-    /// The string that is verified at the door.
-    code: String,
-    calendar: &'a CalendarKey,
 }
 
 struct Pass {
@@ -163,14 +112,14 @@ impl Pass {
         PassView {
             ticket_id: held.code.ticket,
             order_id: held.code.order,
-            title: &held.ticket.title,
+            title: Cow::from(&held.ticket.title),
             price: held.paid_minor.map(|minor| Price::new(minor, held.ticket.currency)),
             currency: held.ticket.currency,
             seat: SeatView::new(&held.ticket),
-            holder_name: held.questions.name.as_deref(),
+            holder_name: held.questions.name.as_deref().map(Cow::from),
             lacks_answers: held.questions.lacks_answers,
             code: code(app, held.code),
-            calendar,
+            calendar: calendar.clone(),
         }
     }
 }

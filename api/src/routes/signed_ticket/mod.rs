@@ -31,7 +31,7 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderValue, header};
 use serde::{Deserialize, Serialize};
 
-pub use self::emailed::{CalendarKey, TicketsQuery, emailed};
+pub use self::emailed::{TicketsQuery, emailed};
 pub use self::held::HeldOrder;
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger, ticket_code};

@@ -1,8 +1,8 @@
 //! Emails about an account: requested links, and a new API key.
 
-use holdfast_events::wire::Time;
 use holdfast_ledger::id::RequestId;
-use serde::Deserialize;
+use holdfast_model::services::LinkView;
+use holdfast_model::times::ms;
 use serde_json::json;
 
 use super::prelude::*;
@@ -14,14 +14,6 @@ const KEY_CREATED: Template = Template::limited("key-created", "keys");
 pub(super) const TEMPLATES: &[Template] = &[RESET, VERIFICATION, KEY_CREATED];
 
 const REQUESTED: &str = "email-somebody-probably-asked-if";
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct LinkView {
-    purpose: String,
-    url: String,
-    expires_at: Time,
-}
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     match received.kind() {
@@ -46,8 +38,8 @@ async fn send_link(mailer: &Mailer, about: About<'_>, user: UserId, request: Req
     let Some(link) = found(mailer.api.post::<LinkView>(&path, &json!({ "request": request })).await)? else {
         return Ok(());
     };
-    let span = duration(link.expires_at.ms.saturating_sub(about.time_ms));
-    let content = match link.purpose.as_str() {
+    let span = duration(ms(link.expires_at).saturating_sub(about.time_ms));
+    let content = match &*link.purpose {
         "reset" => EmailContent::new(RESET, about, t!("email-choose-a-new-password").into(), t!(REQUESTED))
             .says(t!("email-link-can-choose-new", duration = span))
             .leads(t!("email-choose-a-new-password"), link.url),

@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use holdfast_events::order_number::order_number;
 use holdfast_model::days::DayView;
 use holdfast_model::display;
+use holdfast_model::passes::CalendarKey;
 use holdfast_model::times::ms;
 
 use super::prelude::*;
 use crate::notifications::content::CancelledEntry;
 use crate::notifications::format::Details;
-use crate::notifications::passes::{CalendarKey, Pass};
+use crate::notifications::passes::Pass;
 use crate::notifications::shows::ShowFacts;
 
 /// The most dates whose calendar entries one email cancels.
@@ -64,14 +65,14 @@ fn entries_of(tickets: &[&Details]) -> BTreeSet<Option<u32>> {
 async fn left_dates(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<Vec<CancelledEntry>, HandlerError> {
     let path = format!("/api/services/users/{}/tickets?upcoming=true", order.buyer);
     let Some(held) = found(mailer.api.get::<Vec<Pass>>(&path).await)? else { return Ok(Vec::new()) };
+    let held = Vec::from_iter(held.iter().map(Pass::details));
     let (mut seen, mut entries, mut dates) = (BTreeSet::new(), Vec::new(), 0);
     for id in order.exchanged.iter().rev().filter_map(|old| old.seat.show_id) {
         if dates == CANCELLED_MAX || !seen.insert(id) {
             continue;
         }
         let old: Vec<&Details> = order.exchanged.iter().filter(|it| it.seat.show_id == Some(id)).collect();
-        let kept: Vec<&Details> =
-            held.iter().map(|pass| &pass.details).filter(|it| it.seat.show_id == Some(id)).collect();
+        let kept: Vec<&Details> = held.iter().filter(|it| it.seat.show_id == Some(id)).collect();
         let left = &entries_of(&old) - &entries_of(&kept);
         if left.is_empty() {
             continue;

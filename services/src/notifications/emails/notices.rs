@@ -10,14 +10,13 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::consumer::Handler;
-use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::{Notice, NoticeKind};
 use holdfast_ledger::id::ShowId;
 use holdfast_model::days::named_days;
 use holdfast_model::display;
-use holdfast_model::seat::SeatView;
+use holdfast_model::passes::CalendarKey;
+use holdfast_model::services::AnnouncementView;
 use holdfast_model::times::ms;
-use serde::Deserialize;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 use xxhash_rust::xxh3::xxh3_64;
@@ -26,7 +25,6 @@ use super::prelude::*;
 use super::waiting::WAITING;
 use crate::notifications::content::{CancelledEntry, Group};
 use crate::notifications::format::Details;
-use crate::notifications::passes::CalendarKey;
 use crate::notifications::shows::ShowFacts;
 
 // Each kind has its own daily allowance, so that messages cannot use up that of a move or of the cancellation.
@@ -43,49 +41,6 @@ const HOLDER: &str = "email-tickets-event";
 const INTERVAL: Duration = Duration::from_millis(50);
 /// The number of mutexes over which recipients are striped.
 const READER_LOCKS: usize = 16;
-
-/// A job's message, and its show as it is now.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Announcement {
-    superseded: bool,
-    message: String,
-    name: String,
-    venue: String,
-    time_zone: Option<String>,
-    starts_at: Rfc3339,
-    refunds_end_at: Option<Rfc3339>,
-}
-
-impl Announcement {
-    fn seat(&self) -> SeatView<'static> {
-        let venue = Some(self.venue.clone()).filter(|venue| !venue.is_empty());
-        SeatView::starting(Some(self.starts_at), venue, self.time_zone.clone())
-    }
-
-    fn details(&self, id: ShowId) -> Details {
-        Details { title: self.name.clone().into(), seat: SeatView { show_id: Some(id), ..self.seat() } }
-    }
-
-    /// Formats a time in the venue's time zone.
-    fn time(&self, time: Rfc3339) -> String {
-        self.seat().at_venue(&time).text
-    }
-
-    /// Returns the show as a list without tickets.
-    fn listed(&self, id: ShowId) -> Purchase {
-        let details = self.details(id);
-        let groups = vec![Group::of(&details)];
-        Purchase {
-            order: None,
-            event: details.event_and_day(),
-            groups,
-            total: String::new(),
-            is_free: false,
-            sellers: Default::default(),
-        }
-    }
-}
 
 /// The handler of the consumer for notices.
 pub struct Notices {
@@ -112,7 +67,7 @@ impl Notices {
     async fn write(&self, received: &Received, notice: &Notice) -> Result<(), HandlerError> {
         let (mailer, user) = (&*self.mailer, notice.user_id);
         let path = format!("/api/services/shows/{}/jobs/{}", notice.show_id, notice.job_id);
-        let show = found(mailer.api.get::<Announcement>(&path).await)?;
+        let show = found(mailer.api.get::<AnnouncementView>(&path).await)?;
         let Some(show) = show.filter(|show| !show.superseded) else { return Ok(()) };
         let site = mailer.site().await?;
         let (about, now_ms) = (mailer.about(received, &site), mailer.api.now_s() * 1_000);
@@ -123,7 +78,8 @@ impl Notices {
             _ => Vec::new(),
         };
         let tickets = if held.is_empty() { None } else { mailer.tickets(&held).await? };
-        let listed = Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| show.listed(notice.show_id)) };
+        let listed =
+            Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| without_tickets(&show, notice.show_id)) };
         let facts = ShowFacts::read(&mailer.api, notice.show_id).await?.unwrap_or_default();
         let mut content = match notice.kind {
             NoticeKind::Cancellation if notice.order_id.is_none() && notice.tickets_held == 0 => {
@@ -191,6 +147,20 @@ async fn calendar_entries(
     Ok(all.into_iter().map(|details| CancelledEntry { key: key.clone(), details }).collect())
 }
 
+/// Returns the show as a list without tickets.
+fn without_tickets(show: &AnnouncementView, id: ShowId) -> Purchase {
+    let details = show.details(id);
+    let groups = vec![Group::of(&details)];
+    Purchase {
+        order: None,
+        event: details.event_and_day(),
+        groups,
+        total: String::new(),
+        is_free: false,
+        sellers: Default::default(),
+    }
+}
+
 /// Names the days of the day tickets in a list.
 fn listed_days(listed: &Purchase) -> Option<String> {
     named_days(listed.groups.iter().flat_map(|group| group.days.values()))
@@ -215,8 +185,8 @@ fn begin(template: Template, about: About<'_>, notice: &Notice, title: &str, lis
 }
 
 /// Adds the organiser's message, if there is one.
-fn with_message(content: EmailContent, show: &Announcement) -> EmailContent {
-    if show.message.is_empty() { content } else { content.quotes(&show.message) }
+fn with_message(content: EmailContent, show: &AnnouncementView) -> EmailContent {
+    if show.message.is_empty() { content } else { content.quotes(&*show.message) }
 }
 
 /// Adds the list, and links a holder to their tickets and anybody else to their order.
@@ -236,7 +206,7 @@ fn finish(content: EmailContent, about: About<'_>, notice: &Notice, listed: Purc
     }
 }
 
-fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
+fn cancelled(about: About<'_>, notice: &Notice, show: &AnnouncementView, listed: Purchase) -> EmailContent {
     let content =
         begin(CANCELLED, about, notice, t!("cancelled"), &listed).says(t!("email-event-cancelled-tickets-no"));
     let sums: Vec<String> = notice.refunds.iter().map(|sum| money(sum.amount, sum.currency)).collect();
@@ -251,7 +221,7 @@ fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Pur
 fn moved(
     about: About<'_>,
     notice: &Notice,
-    show: &Announcement,
+    show: &AnnouncementView,
     facts: &ShowFacts,
     listed: Purchase,
     now_ms: u64,
@@ -287,12 +257,12 @@ fn moved(
     }
 }
 
-fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
+fn message(about: About<'_>, notice: &Notice, show: &AnnouncementView, listed: Purchase) -> EmailContent {
     let content = begin(MESSAGE, about, notice, t!("email-from-the-organiser"), &listed);
     finish(with_message(content, show), about, notice, listed)
 }
 
-fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
+fn reminder(about: About<'_>, notice: &Notice, show: &AnnouncementView, listed: Purchase) -> EmailContent {
     let time = show.time(show.starts_at);
     let news = match listed_days(&listed) {
         None => t!("email-event-starts-on-show", time),

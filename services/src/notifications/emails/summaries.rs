@@ -1,12 +1,11 @@
 //! A seller's daily summary of sales. The ledger collects it, and its event says that it is complete.
 
 use holdfast_events::wire::Price;
-use holdfast_events::wire::time::Rfc3339;
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::money::Currency;
 use holdfast_model::seat::SeatView;
+use holdfast_model::services::{SummaryLineView, SummaryView};
 use holdfast_model::times::ms;
-use serde::Deserialize;
 
 use super::prelude::*;
 use crate::notifications::format::Details;
@@ -14,24 +13,6 @@ use crate::notifications::format::Details;
 /// The ledger closes one a day, but also whenever the seller goes back to single emails.
 const SALES_SUMMARY: Template = Template::limited("sales-summary", "summaries");
 pub(super) const TEMPLATES: &[Template] = &[SALES_SUMMARY];
-
-#[derive(Deserialize)]
-struct SummaryView {
-    from: Rfc3339,
-    lines: Vec<LineView>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct LineView {
-    /// `None` for the shows that the summary does not name.
-    name: Option<String>,
-    starts_at: Option<Rfc3339>,
-    time_zone: Option<String>,
-    tickets: u64,
-    amount: Price,
-    currency: Currency,
-}
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let (EventType::UserSalesSummarised, _) = received.kind() else { return Ok(()) };
@@ -46,7 +27,7 @@ fn tickets(count: u64) -> String {
 }
 
 /// Returns the sum of each currency.
-fn total(lines: &[LineView]) -> String {
+fn total(lines: &[SummaryLineView]) -> String {
     let mut sums: Vec<(Currency, u64)> = Vec::new();
     for line in lines {
         let minor = line.amount.minor(line.currency).unwrap_or_default();
@@ -65,9 +46,9 @@ fn content(about: About<'_>, SummaryView { from, lines }: SummaryView) -> EmailC
     let reason = "You receive this because you chose one summary a day. You can change that in your account.";
     let mut content = EmailContent::new(SALES_SUMMARY, about, format!("Your sales: {sold} for {total}"), reason)
         .says(format!("These are your sales since {since}, before refunds."));
-    for LineView { name, starts_at, time_zone, tickets: count, amount, currency } in lines {
-        let title = name.unwrap_or("Other events".into()).into();
-        let show = Details { title, seat: SeatView::starting(starts_at, None, time_zone) };
+    for SummaryLineView { name, starts_at, time_zone, tickets: count, amount, currency } in lines {
+        let title = name.unwrap_or("Other events".into()).into_owned().into();
+        let show = Details { title, seat: SeatView::starting(starts_at, None, time_zone.map(String::from)) };
         content = content.line(format!("{} · {}", show.event_and_day(), tickets(count)), money(amount, currency));
     }
     EmailContent { unsubscribe: Some(Unsubscribe::Page(format!("{}/account/emails", about.site))), ..content }

@@ -2,6 +2,7 @@
 
 use holdfast_events::wire::types::{OfferEnd, Resale, Transfer};
 use holdfast_ledger::id::ShowId;
+use holdfast_model::services::TransferInvitation;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -63,19 +64,10 @@ fn page(ticket: TicketId) -> String {
     format!("/my/tickets/{ticket}")
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Invitation {
-    email: String,
-    link: String,
-    sender_email: Option<String>,
-    unverified_sender_email: Option<String>,
-}
-
 /// Sends the link, unless the transfer has ended since.
 async fn invite(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Result<(), HandlerError> {
     let (path, tickets) = (format!("/api/services/transfers/{}", transfer.id), ids(transfer));
-    let Some(invitation) = found(mailer.api.get::<Invitation>(&path).await)? else { return Ok(()) };
+    let Some(invitation) = found(mailer.api.get::<TransferInvitation>(&path).await)? else { return Ok(()) };
     let Some(purchase) = mailer.tickets(&tickets).await? else { return Ok(()) };
     let unverified =
         invitation.unverified_sender_email.map(|address| t!("email-address-address-not-confirmed", address));

@@ -2,7 +2,7 @@
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::types::{self, PlaceStatus};
-use serde::Deserialize;
+use holdfast_model::services::UnsubscribeLink;
 
 use super::prelude::*;
 
@@ -57,11 +57,6 @@ async fn tell_watchers(
             None => return told,
         }
     }
-}
-
-#[derive(Deserialize)]
-struct UnsubscribeLink {
-    url: String,
 }
 
 async fn tell_watcher(

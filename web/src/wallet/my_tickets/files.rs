@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
-use holdfast_api::for_pages::CalendarKey;
 use holdfast_language::Locale;
 use holdfast_model::days::DayView;
 use holdfast_model::display::ShowNotes;
+use holdfast_model::passes::CalendarKey;
 use holdfast_printing::{calendar, pdf};
 use http::header;
 
