@@ -22,6 +22,11 @@ pub fn percent(rate: &str) -> String {
     format!("{}\u{a0}%", rate.replace('.', &Locale::current().numbers.decimal.to_string()))
 }
 
+/// Formats an amount in the currency's smallest unit: `$1,250.00`.
+pub fn of_minor(minor: u64, currency: Currency) -> String {
+    display::money(&currency.display(minor).to_string(), currency.code())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

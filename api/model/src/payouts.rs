@@ -278,3 +278,24 @@ pub struct PayoutLinkView {
     /// It opens once, within a few minutes.
     pub url: String,
 }
+
+impl StatementRowView {
+    pub fn label(&self) -> &'static str {
+        match self.kind {
+            StatementKind::Sale => "Sale",
+            StatementKind::Fee if self.amount.is_negative => "Fee",
+            StatementKind::Fee => "Fee returned",
+            StatementKind::Refund => "Refund",
+            StatementKind::Chargeback => "Chargeback",
+            StatementKind::Reversal => "Refund or chargeback reversed",
+            StatementKind::Payout => "Payout",
+            StatementKind::PayoutReversal => "Payout reversed",
+            StatementKind::Adjustment => "Adjustment",
+        }
+    }
+
+    /// Returns the event, the payout's reference or the adjustment's reason.
+    pub fn subject(&self) -> &str {
+        self.event.as_deref().or(self.note.as_deref()).unwrap_or_default()
+    }
+}

@@ -7,6 +7,8 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::amounts::of_minor;
+
 /// The sales and refunds in one currency. A refund is booked when it is made, not at the time of its sale, so the
 /// numbers for a span of time can be negative. Decimal amounts are then absent.
 #[serde_with::skip_serializing_none]
@@ -74,4 +76,19 @@ pub struct RefundSumView {
     pub refunds: u64,
     pub amount: Price,
     pub amount_minor: u64,
+}
+
+impl TakingsView {
+    pub fn sold(&self) -> String {
+        of_minor(self.sold_minor, self.currency)
+    }
+
+    pub fn refunded(&self) -> Option<String> {
+        (self.refunded_minor > 0).then(|| of_minor(self.refunded_minor.unsigned_abs(), self.currency))
+    }
+
+    /// Formats what is left after refunds. It is for sums over all time, which are never negative.
+    pub fn earned(&self) -> String {
+        of_minor(self.sold_minor.saturating_add_signed(-self.refunded_minor), self.currency)
+    }
 }

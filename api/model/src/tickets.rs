@@ -6,6 +6,8 @@ use holdfast_events::wire::Price;
 use holdfast_events::wire::shapes::{CurrencyCode, EntityId};
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::TicketStatus;
+use holdfast_language::t;
+use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
@@ -105,4 +107,68 @@ pub struct ChangeView {
 #[derive(Serialize, Deserialize, ToSchema)]
 pub struct Watching {
     pub watching: bool,
+}
+
+impl ChangeView {
+    /// Describes the change.
+    pub fn label(&self) -> &str {
+        use EventType::*;
+        // A node of a newer build may have written it.
+        let Some(event) = EventType::from_name(&self.event) else { return &self.event };
+        match event {
+            TicketCreated => t!("page-put-on-sale"),
+            TicketUpdated if self.order_id.is_some() => t!("page-held-by-a-buyer"),
+            TicketUpdated => t!("page-changed-released-or-sold"),
+            OrderCreated => t!("page-tickets-held-for-you"),
+            OrderUpdated => t!("page-order-updated"),
+            OrderCancelled => t!("page-cancelled-tickets-not-yours"),
+            OrderCompleted => t!("page-paid-tickets-yours"),
+            OrderReinstated => t!("page-paid-just-after-time"),
+            OrderExchanged => t!("page-tickets-exchanged-at-box"),
+            OrderRefunded => t!("page-refunded-all-or-in"),
+            ExpirationComplete => t!("page-time-ran-out"),
+            // These are in no history of a ticket or an order.
+            PaymentCreated
+            | PaymentRequested
+            | PaymentUpdated
+            | RefundRequested
+            | RefundUpdated
+            | RefundRecorded
+            | UserCreated
+            | UserUpdated
+            | UserBanned
+            | UserResetRequested
+            | UserVerificationRequested
+            | UserStaffInvited
+            | UserContactRequested
+            | UserTestEmailRequested
+            | UserApiKeyCreated
+            | UserTicketsMoved
+            | UserResaleOffered
+            | UserNotified
+            | UserTicketsRequested
+            | UserSalesSummarised
+            | LineJoined
+            | LineOffered
+            | LineTaken
+            | LineLeft
+            | LinePassed
+            | ShowCreated
+            | ShowUpdated
+            | ShowMoved
+            | ShowDeleted
+            | CategoryDeleted
+            | TransferOffered
+            | TransferAccepted
+            | TransferCancelled
+            | TransferVoided
+            | ResaleListed
+            | ResaleSold
+            | ResaleEnded
+            | ShowCancelled
+            | NoticeCreated
+            | CategoryCreated
+            | CategoryUpdated => &self.event,
+        }
+    }
 }

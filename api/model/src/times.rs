@@ -2,7 +2,7 @@
 
 use holdfast_events::wire::time::{Rfc3339, parse_rfc3339};
 use holdfast_intake::moment::Zone;
-use holdfast_language::{DateStyle, Locale};
+use holdfast_language::{DateStyle, Locale, t};
 
 /// A time in the time zone of a venue.
 #[derive(Clone)]
@@ -80,4 +80,13 @@ pub fn full_in_utc(moment: &Rfc3339) -> String {
 pub fn venue_zone(time_zone: Option<&str>, venue: Option<&str>) -> Option<String> {
     let of_city = || Some(Zone::of_venue(venue?)?.name().to_string());
     time_zone.map(str::to_string).or_else(of_city)
+}
+
+/// Formats the remaining time for a countdown: `14:59`, `3:14:59` or `2 days`. `web/assets/clocks.js` has the same forms.
+pub fn countdown(seconds: u64) -> String {
+    match (seconds / 3_600, seconds / 60 % 60, seconds % 60) {
+        (0, minutes, seconds) => format!("{minutes}:{seconds:02}"),
+        (hours @ 1..48, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02}"),
+        (hours, ..) => t!("count-days", count = hours / 24),
+    }
 }

@@ -9,7 +9,6 @@ use super::search::{self, Found, OrderRow};
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::views::OrderExt;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

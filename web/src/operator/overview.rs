@@ -6,6 +6,7 @@ use askama::Template;
 use axum::response::Response;
 use holdfast_api::cluster_views::members::{ProblemView, SpareView};
 use holdfast_model::payouts::{BalanceView, PayoutAccountStatus};
+use holdfast_model::takings::TakingsView;
 use http::Uri;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -17,7 +18,6 @@ use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::money::{Count, Grouped};
-use crate::ui::views::takings::{Takings, TakingsExt};
 use crate::ui::visit::Visit;
 
 /// Payments that need an operator: those in trouble, and those without a result for longer than a buyer may take.
@@ -44,7 +44,7 @@ struct OverviewPage {
     desk: OperatorLayout,
     cluster: Cluster,
     /// Since midnight UTC, by currency. `None` if the cluster has no such figures yet.
-    today: Option<Vec<Takings>>,
+    today: Option<Vec<TakingsView>>,
     problems: Vec<ProblemView>,
     spares: Vec<SpareView>,
     tasks: Vec<Task>,

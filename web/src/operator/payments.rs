@@ -14,7 +14,6 @@ use crate::client::api::{ApiResponse, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
-use crate::ui::views::RefundExt;
 use crate::ui::views::open_payment::{OpenPaymentExt, Payment};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;

@@ -14,7 +14,7 @@ use super::users::{User, UserExt};
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::views::{Order, OrderExt, Show, ShowList, order_id};
+use crate::ui::views::{Order, Show, ShowList, order_id};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

@@ -14,7 +14,6 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::money;
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::statement::StatementRowExt;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

@@ -16,7 +16,6 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::money::{self, AmountExt};
 use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::order_number;
-use crate::ui::views::statement::StatementRowExt;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

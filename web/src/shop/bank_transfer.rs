@@ -17,7 +17,7 @@ use crate::ui::chrome::Chrome;
 use crate::ui::downloads::pdf_of_documents;
 use crate::ui::form::Form;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{OrderExt, Show, event_page};
+use crate::ui::views::{Show, event_page};
 use crate::ui::visit::{Visit, go};
 
 /// The query of a checkout that shows the form for a bank transfer.

@@ -4,9 +4,10 @@
 use holdfast_language::t;
 use holdfast_language::{Message, message};
 use holdfast_model::labels::in_one_line;
+use holdfast_model::orders::lines::row_label;
 
 use crate::ui::money;
-use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, row_label};
+use crate::ui::views::{Card, Line, Order, Show};
 use crate::ui::visit::Visit;
 
 /// Tickets of one kind and price in one row.

@@ -18,7 +18,7 @@ use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Line, Order, OrderExt, Show};
+use crate::ui::views::{Line, Order, Show};
 use crate::ui::visit::{Visit, go};
 
 /// Returns whether a code could apply to an order of an organised show, and a new order would replace it.

@@ -14,7 +14,6 @@ mod late_code;
 pub mod listing_link;
 mod loose;
 mod nearest;
-mod order_changes;
 mod order_list;
 mod orders;
 mod organiser;

@@ -10,7 +10,7 @@ use http::Uri;
 use crate::client::api::{cursor_of, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::views::{BankTransferExt, LineExt, Order, OrderExt, Place, Waiting, WaitingExt};
+use crate::ui::views::{Order, Place, Waiting, WaitingExt};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

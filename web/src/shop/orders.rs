@@ -11,6 +11,7 @@ use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_model::bank_transfers::{BankObstacleName, BankOfferView, PaymentRequestView};
 use holdfast_model::bookings::ReceiptView;
+use holdfast_model::orders::lines::Counted;
 use holdfast_model::questions::KindName;
 use holdfast_model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_printing::receipt::Receipt;
@@ -21,7 +22,6 @@ use serde_json::json;
 use super::bank_transfer::{self, obstacle_text};
 use super::changed_lines::{self, ChangedLine};
 use super::checkout::Checkout;
-use super::order_changes::OrderChangesExt;
 use super::placing::IN_THE_WAY;
 use super::questions::{self, Field};
 use super::test_cards::{TestCard, test_cards};
@@ -31,10 +31,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Held, HeldExt};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{
-    BankTransferExt, Change, ChangeExt, Counted, IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment,
-    PaymentExt, RefundExt, Unchanged, event_page,
-};
+use crate::ui::views::{Change, Order, Payment, Unchanged, event_page};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 

@@ -3,6 +3,7 @@
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_language::t;
+use holdfast_model::orders::payment::decline_message;
 use http::StatusCode;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -16,7 +17,6 @@ use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::ui::form::{Form, FormState};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{OrderExt, decline_message};
 use crate::ui::visit::{Visit, go};
 
 /// The response to a payment, or to the confirmation of a free order.

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::form::fresh_key;
-use crate::ui::views::{Order, OrderExt};
+use crate::ui::views::Order;
 use crate::ui::visit::{Visit, go};
 
 /// The query of an order's page for a buyer who has to finish it before they can place another.

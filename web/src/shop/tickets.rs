@@ -20,7 +20,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::price::PriceText;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Change, ChangeExt, Order, OrderExt, Place, Show, Standing, Ticket};
+use crate::ui::views::{Change, Order, Place, Show, Standing, Ticket};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 

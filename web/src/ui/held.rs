@@ -4,12 +4,13 @@ use holdfast_ledger::id::Id;
 use holdfast_ledger::show_times::RUNNING_MS;
 use holdfast_model::display;
 use holdfast_model::held::HeldView;
+use holdfast_model::orders::lines::{Counted, when_of};
 use holdfast_model::shows::PicturePaths;
 use holdfast_model::times::VenueTime;
 use holdfast_printing::{Code, CodeTooLong};
 use serde::Deserialize;
 
-use super::views::{Counted, Seat, when_of};
+use super::views::Seat;
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
 

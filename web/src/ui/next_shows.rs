@@ -5,10 +5,10 @@
 use std::sync::Arc;
 
 use holdfast_api::app::bounded_cache::BoundedCache;
+use holdfast_model::orders::lines::Counted;
 
 use super::held::{Group, Held, HeldExt};
 use super::reminders::NextShow;
-use super::views::Counted;
 use crate::client::api::Api;
 
 /// Up to this many tickets are read anew for each page.

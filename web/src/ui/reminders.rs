@@ -7,9 +7,10 @@
 use std::sync::Arc;
 
 use holdfast_language::{Message, message};
+use holdfast_model::orders::lines::Counted;
+use holdfast_model::times::countdown;
 
-use super::views::{BankTransferExt, Counted, Order, OrderExt, Place, Seat, Standing, Waiting, WaitingExt};
-use super::when;
+use super::views::{Order, Place, Seat, Standing, Waiting, WaitingExt};
 use crate::client::api::Api;
 
 /// Those of the newest orders that wait for payment.
@@ -88,7 +89,7 @@ impl Reminder {
     }
 
     pub fn countdown(&self) -> String {
-        when::countdown(self.left_s.unwrap_or_default())
+        countdown(self.left_s.unwrap_or_default())
     }
 }
 

@@ -71,18 +71,9 @@ pub fn duration(seconds: u64) -> String {
     }
 }
 
-/// Formats the remaining time for a countdown: `14:59`, `3:14:59` or `2 days`. `assets/clocks.js` has the same forms.
-pub fn countdown(seconds: u64) -> String {
-    match (seconds / 3_600, seconds / 60 % 60, seconds % 60) {
-        (0, minutes, seconds) => format!("{minutes}:{seconds:02}"),
-        (hours @ 1..48, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02}"),
-        (hours, ..) => t!("count-days", count = hours / 24),
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use holdfast_model::times::venue_zone;
+    use holdfast_model::times::{countdown, venue_zone};
 
     use super::*;
 

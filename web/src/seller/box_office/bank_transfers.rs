@@ -23,7 +23,7 @@ use crate::seller::organiser::bank_account;
 use crate::shop::bank_transfer::pdf_or;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::Form;
-use crate::ui::views::{BankTransferExt, IssuedExt, Order, OrderExt, Show};
+use crate::ui::views::{Order, Show};
 use crate::ui::visit::{Visit, go};
 use crate::ui::{back_office, money, price, shown, time_field};
 

@@ -26,7 +26,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Group, Held};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Category, Closed, IssuedExt, Order, OrderExt, Show, Ticket};
+use crate::ui::views::{Category, Closed, Order, Show, Ticket};
 use crate::ui::visit::{Visit, go};
 use crate::ui::{back_office, money};
 

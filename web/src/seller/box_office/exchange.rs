@@ -20,7 +20,7 @@ use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Category, Line, Order, OrderExt, OrderRefundsExt, Show};
+use crate::ui::views::{Category, Line, Order, Show};
 use crate::ui::visit::{Visit, go};
 
 struct Target {

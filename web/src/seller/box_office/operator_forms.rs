@@ -12,7 +12,6 @@ use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::{OrderExt, OrderRefundsExt, RefundExt};
 use crate::ui::visit::Visit;
 
 pub fn routes() -> PageRoutes {

@@ -23,7 +23,7 @@ use crate::ui::held::Held;
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::open_payment::OpenPaymentExt;
-use crate::ui::views::{BankTransferExt, IssuedExt, Line, LineExt, Order, OrderExt, OrderRefundsExt, RefundExt, Show};
+use crate::ui::views::{Line, Order, Show};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 use crate::wallet::my_tickets::pdf_of;

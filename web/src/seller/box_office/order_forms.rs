@@ -14,7 +14,7 @@ use crate::shop::refund_form::ticked;
 use crate::ui::form::Form;
 use crate::ui::refusal_message::if_request_ended;
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::{Line, Order, OrderExt, OrderRefundsExt};
+use crate::ui::views::{Line, Order};
 use crate::ui::visit::{Visit, go};
 use crate::ui::{price, shown};
 

@@ -2,7 +2,7 @@
 
 use holdfast_events::wire::refunds::{RefundChannel, RefundHold, RefundState};
 
-use crate::ui::views::{BankTransferExt, Order, OrderRefundsExt, RefundExt};
+use crate::ui::views::Order;
 
 /// Returns the message for the action that was `done`. Empty for an unknown one.
 pub fn notice(order: &Order, done: &str) -> String {

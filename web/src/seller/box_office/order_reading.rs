@@ -5,7 +5,7 @@ use super::order_path::{Ids, OrderPath, path};
 use super::shows::read_show;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
-use crate::ui::views::{Order, RefundExt, Show};
+use crate::ui::views::{Order, Show};
 use crate::ui::visit::Visit;
 
 pub struct VisibleOrder {

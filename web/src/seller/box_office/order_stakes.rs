@@ -6,7 +6,7 @@ use super::order_path::OrderPath;
 use super::order_reading::VisibleOrder;
 use crate::client::error::PageError;
 use crate::ui::shown;
-use crate::ui::views::{IssuedExt, Line, Order, OrderExt, OrderRefundsExt};
+use crate::ui::views::{Line, Order};
 use crate::ui::visit::Visit;
 
 /// The tickets or the money that a form acts on.

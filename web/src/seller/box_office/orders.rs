@@ -11,7 +11,7 @@ use super::shows::{SHOWS_AT_ONCE, published, read_show};
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::views::{IssuedExt, Order, OrderExt, OrderRefundsExt, Show};
+use crate::ui::views::{Order, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 use crate::ui::{back_office, money};

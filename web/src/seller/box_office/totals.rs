@@ -10,6 +10,7 @@ use futures_util::future::try_join_all;
 use holdfast_events::wire::refunds::IssueMethod;
 use holdfast_intake::moment::{self, Expected, Zone};
 use holdfast_model::box_office::{TillView, TotalsView};
+use holdfast_model::orders::issued::method_label;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 
@@ -20,7 +21,7 @@ use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::FormState;
 use crate::ui::money::{self, Count};
-use crate::ui::views::{Show, method_label};
+use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
 /// An evening lasts until this hour of the next morning, at the venue.

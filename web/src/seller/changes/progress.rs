@@ -9,7 +9,7 @@ use super::shared::{home, is_own, managed, people};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::money::{Count, Grouped, of_minor};
-use crate::ui::views::{Closed, IssuedExt, Order, OrderExt, Show};
+use crate::ui::views::{Closed, Order, Show};
 use crate::ui::visit::Visit;
 
 /// Pages of 100 orders in a list.

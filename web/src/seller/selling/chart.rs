@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use holdfast_intake::moment::{self, Zone};
+use holdfast_model::takings::TakingsView;
 
 use crate::ui::money::{self, Count};
-use crate::ui::views::takings::Takings;
 use crate::ui::when::MomentExt;
 
 const HOUR_MS: u64 = 3_600_000;
@@ -70,9 +70,9 @@ pub struct Chart {
 
 impl Chart {
     /// Returns the chart of hourly sums in one currency, oldest first. `None` if nothing was sold.
-    pub fn of(hours: &[Takings], zone: &Zone) -> Option<Chart> {
+    pub fn of(hours: &[TakingsView], zone: &Zone) -> Option<Chart> {
         let sold = hours.iter().filter(|hour| hour.sales > 0);
-        let sold: Vec<(u64, &Takings)> = sold.filter_map(|hour| Some((hour.from.as_ref()?.ms()?, hour))).collect();
+        let sold: Vec<(u64, &TakingsView)> = sold.filter_map(|hour| Some((hour.from.as_ref()?.ms()?, hour))).collect();
         let (period, name) = match sold.last()?.0.saturating_sub(sold.first()?.0) {
             span_ms if span_ms < HOURS_MAX * HOUR_MS => (Period::Hour, "hour"),
             span_ms if span_ms < DAYS_MAX * DAY_MS => (Period::Day, "day"),
@@ -116,7 +116,7 @@ mod tests {
             let from = format!("{from}:00:00.000Z");
             json!({ "from": from, "currency": "USD", "sales": sales, "soldMinor": sales * 100, "refundedMinor": 0 })
         };
-        let hours: Vec<Takings> = hours.iter().map(hour).map(sample::response).collect();
+        let hours: Vec<TakingsView> = hours.iter().map(hour).map(sample::response).collect();
         let chart = Chart::of(&hours, &Zone::read("America/Los_Angeles").unwrap());
         chart.into_iter().flat_map(|chart| chart.bars).map(|bar| (bar.label, bar.tickets.0, bar.height)).collect()
     }

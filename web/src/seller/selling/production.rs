@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_ledger::entities::Permission;
+use holdfast_model::takings::TakingsView;
 
 use super::all_dates::other_dates;
 use super::stats::{self, SalesStats};
@@ -25,7 +26,7 @@ struct ProductionPage {
 }
 
 impl ProductionPage {
-    fn earned_of(&self, takings: &[crate::ui::views::takings::Takings]) -> String {
+    fn earned_of(&self, takings: &[TakingsView]) -> String {
         stats::earned(takings.iter()).unwrap_or("–".into())
     }
 

@@ -21,7 +21,6 @@ use crate::ui::form::Form;
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::upload::{PictureForm, picked};
-use crate::ui::views::takings::TakingsExt;
 use crate::ui::views::{Closed, Show};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;

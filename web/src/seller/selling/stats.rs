@@ -3,13 +3,12 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::entities::Permission;
-use holdfast_model::takings::ShowMoneyView;
+use holdfast_model::takings::{ShowMoneyView, TakingsView};
 use serde::Deserialize;
 
 use super::chart::Chart;
 use crate::client::error::PageError;
 use crate::ui::money::{self, Count};
-use crate::ui::views::takings::Takings;
 use crate::ui::views::{Counts, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
@@ -18,7 +17,7 @@ use crate::ui::when::MomentExt;
 const HOUR_PAGES_MAX: usize = 200;
 
 /// Returns the totals of each date. They are empty for staff who may not read them.
-pub async fn takings(visit: &Visit, dates: &[Show]) -> Result<Vec<Vec<Takings>>, PageError> {
+pub async fn takings(visit: &Visit, dates: &[Show]) -> Result<Vec<Vec<TakingsView>>, PageError> {
     let mut all = Vec::new();
     for date in dates {
         let read = visit.api.get(format!("/api{}/takings", date.path())).uncounted();
@@ -31,7 +30,7 @@ pub async fn takings(visit: &Visit, dates: &[Show]) -> Result<Vec<Vec<Takings>>,
 }
 
 /// Adds up what is left of sales, in each currency.
-pub fn earned<'a>(takings: impl Iterator<Item = &'a Takings>) -> Option<String> {
+pub fn earned<'a>(takings: impl Iterator<Item = &'a TakingsView>) -> Option<String> {
     let mut sums = BTreeMap::<&str, u64>::new();
     for part in takings {
         *sums.entry(part.currency.code()).or_default() += part.sold_minor.saturating_add_signed(-part.refunded_minor);
@@ -62,7 +61,7 @@ pub async fn admitted(visit: &Visit, show: &Show) -> Option<Count> {
 
 pub struct SalesStats {
     /// For each date.
-    pub totals: Vec<Vec<Takings>>,
+    pub totals: Vec<Vec<TakingsView>>,
     /// Of the dates in the currency of the first.
     pub chart: Option<Chart>,
     /// The chart lacks the latest hours.
@@ -71,13 +70,13 @@ pub struct SalesStats {
 
 impl SalesStats {
     pub async fn read(visit: &Visit, dates: &[Show]) -> Result<SalesStats, PageError> {
-        let (totals, mut hours, mut is_cut) = (takings(visit, dates).await?, Vec::<Takings>::new(), false);
+        let (totals, mut hours, mut is_cut) = (takings(visit, dates).await?, Vec::<TakingsView>::new(), false);
         for (date, totals) in dates.iter().zip(&totals) {
             if !totals.is_empty() && date.currency == dates[0].currency {
                 let (path, pages) =
                     (format!("/api{}/takings/hours", date.path()), HOUR_PAGES_MAX.div_ceil(dates.len()));
                 let (rows, is_whole) = visit.api.rows(&path, &[], pages).await?;
-                hours.extend::<Vec<Takings>>(rows);
+                hours.extend::<Vec<TakingsView>>(rows);
                 is_cut |= !is_whole;
             }
         }

@@ -1,12 +1,12 @@
 //! What a show's pages say about the way in: the start of the sale, the waiting room, and the visitor's turn.
 
-use holdfast_model::times::VenueTime;
+use holdfast_model::times::{VenueTime, countdown};
 use serde::Deserialize;
 
 use super::view::route;
 use crate::ui::views::{Closed, Show};
 use crate::ui::visit::Visit;
-use crate::ui::when::{self, Moment, MomentExt};
+use crate::ui::when::{Moment, MomentExt};
 
 /// The start of a sale, as the show's pages and its room's page write it.
 pub struct Opening {
@@ -25,7 +25,7 @@ impl Opening {
     }
 
     pub fn countdown(&self) -> String {
-        when::countdown(self.left_s)
+        countdown(self.left_s)
     }
 }
 
@@ -52,7 +52,7 @@ impl Admission {
     }
 
     pub fn countdown(&self) -> String {
-        when::countdown(self.turn_left_s.unwrap_or_default())
+        countdown(self.turn_left_s.unwrap_or_default())
     }
 
     /// Returns whether waiting in the room can get the visitor tickets.

@@ -6,7 +6,7 @@ use holdfast_language::t;
 
 use crate::client::api::encoded;
 use crate::ui::money::Count;
-use crate::ui::views::{Order, OrderExt, Place, Standing, Ticket};
+use crate::ui::views::{Order, Place, Standing, Ticket};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

@@ -5,7 +5,7 @@ use holdfast_language::t;
 
 use crate::client::error::PageError;
 use crate::ui::form::Form;
-use crate::ui::views::{Line, Order, OrderExt, Show};
+use crate::ui::views::{Line, Order, Show};
 use crate::ui::visit::Visit;
 
 /// The checkbox by which a buyer releases an order.

@@ -1,37 +1,25 @@
-//! How pages present the API's responses. The types are the API's own, and extension traits add the presentation.
+//! How pages present the API's responses. Most types are the model's own, which also has their wording.
 
-mod bank_transfer;
 mod card;
 mod days;
-mod issued;
 mod named_price;
 pub mod open_payment;
 mod order;
-mod refunds;
 mod seat;
 mod show;
-pub mod statement;
-pub mod takings;
 mod ticket;
 
-pub use bank_transfer::BankTransferExt;
 pub use card::Card;
 pub use holdfast_events::order_number::{order_id, order_number};
-pub use issued::{IssuedExt, method_label};
 pub use named_price::NamedPrice;
-pub use order::{Line, LineExt, OrderExt, PaymentExt, RefundRequestExt};
-pub use order::{Order, Payment, Unchanged, decline_message, row_label};
-pub use refunds::{OrderRefundsExt, RefundExt};
-pub use seat::{Counted, Seat, event_page, when_of};
+pub use order::{Line, Order, Payment, Unchanged};
+pub use seat::{Seat, event_page};
 pub use show::{Category, Closed, Counts, Show, ShowList, Waiting, WaitingExt};
 pub use ticket::Ticket;
 
-use holdfast_language::t;
-use holdfast_ledger::event::EventType;
 use holdfast_model::tickets::ChangeView;
+use holdfast_model::times::countdown;
 use serde::Deserialize;
-
-use super::when;
 
 /// Whether the visitor stands in a ticket's line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -75,80 +63,12 @@ impl Place {
     }
 
     pub fn countdown(&self) -> String {
-        when::countdown(self.offer_s())
+        countdown(self.offer_s())
     }
 }
 
 /// One change in a history.
 pub type Change = ChangeView;
-
-pub trait ChangeExt {
-    /// Describes the change.
-    fn label(&self) -> &str;
-}
-
-impl ChangeExt for Change {
-    fn label(&self) -> &str {
-        use EventType::*;
-        // A node of a newer build may have written it.
-        let Some(event) = EventType::from_name(&self.event) else { return &self.event };
-        match event {
-            TicketCreated => t!("page-put-on-sale"),
-            TicketUpdated if self.order_id.is_some() => t!("page-held-by-a-buyer"),
-            TicketUpdated => t!("page-changed-released-or-sold"),
-            OrderCreated => t!("page-tickets-held-for-you"),
-            OrderUpdated => t!("page-order-updated"),
-            OrderCancelled => t!("page-cancelled-tickets-not-yours"),
-            OrderCompleted => t!("page-paid-tickets-yours"),
-            OrderReinstated => t!("page-paid-just-after-time"),
-            OrderExchanged => t!("page-tickets-exchanged-at-box"),
-            OrderRefunded => t!("page-refunded-all-or-in"),
-            ExpirationComplete => t!("page-time-ran-out"),
-            // These are in no history of a ticket or an order.
-            PaymentCreated
-            | PaymentRequested
-            | PaymentUpdated
-            | RefundRequested
-            | RefundUpdated
-            | RefundRecorded
-            | UserCreated
-            | UserUpdated
-            | UserBanned
-            | UserResetRequested
-            | UserVerificationRequested
-            | UserStaffInvited
-            | UserContactRequested
-            | UserTestEmailRequested
-            | UserApiKeyCreated
-            | UserTicketsMoved
-            | UserResaleOffered
-            | UserNotified
-            | UserTicketsRequested
-            | UserSalesSummarised
-            | LineJoined
-            | LineOffered
-            | LineTaken
-            | LineLeft
-            | LinePassed
-            | ShowCreated
-            | ShowUpdated
-            | ShowMoved
-            | ShowDeleted
-            | CategoryDeleted
-            | TransferOffered
-            | TransferAccepted
-            | TransferCancelled
-            | TransferVoided
-            | ResaleListed
-            | ResaleSold
-            | ResaleEnded
-            | ShowCancelled
-            | NoticeCreated
-            | CategoryCreated
-            | CategoryUpdated => &self.event,
-        }
-    }
-}
 
 #[cfg(test)]
 pub mod sample;

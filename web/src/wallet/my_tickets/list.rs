@@ -8,7 +8,7 @@ use super::wallet::Wallet;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::held::{Group, HeldExt, ShowFacts};
-use crate::ui::views::{Order, OrderExt};
+use crate::ui::views::Order;
 use crate::ui::visit::Visit;
 
 /// The newest orders, among which those for a cancelled show are named.

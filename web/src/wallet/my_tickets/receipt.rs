@@ -15,7 +15,7 @@ use crate::shop::own_order::own_order;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::held::ShowFacts;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{BankTransferExt, IssuedExt, LineExt, Order, OrderExt, OrderRefundsExt};
+use crate::ui::views::Order;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 

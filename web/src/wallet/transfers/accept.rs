@@ -3,6 +3,7 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
+use holdfast_model::orders::lines::Counted;
 use holdfast_model::transfers::{Role, Status};
 use http::request::Parts;
 use http::{StatusCode, Uri};
@@ -15,7 +16,6 @@ use crate::client::error::PageError;
 use crate::shop::guest;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::views::Counted;
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]

@@ -1,5 +1,12 @@
 //! Orders and their lines.
 
+mod bank_transfer;
+pub mod issued;
+pub mod lines;
+pub mod payment;
+mod refunds;
+mod state;
+
 use std::borrow::Cow;
 
 use holdfast_events::wire::shapes::{CurrencyCode, EntityId};

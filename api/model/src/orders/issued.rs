@@ -3,8 +3,8 @@
 use holdfast_events::wire::refunds::{IssueMethod, RefundChannel, RefundState};
 use holdfast_language::t;
 
-use super::order::{Order, OrderExt};
-use crate::ui::money;
+use crate::amounts::of_minor;
+use crate::orders::OrderView;
 
 pub fn method_label(method: IssueMethod) -> &'static str {
     match method {
@@ -16,25 +16,14 @@ pub fn method_label(method: IssueMethod) -> &'static str {
     }
 }
 
-pub trait IssuedExt {
+impl OrderView<'_> {
     /// Returns whether it is a hold or a bank transfer that staff have not confirmed.
-    fn is_unconfirmed(&self) -> bool;
-    /// Returns how it was paid.
-    fn paid_by(&self) -> &'static str;
-    /// Returns its buyer for staff: the name, or else the address.
-    fn buyer(&self) -> &str;
-    /// Returns what the box office has to repay, in minor units. That includes transferred money that has bought nothing.
-    fn due_minor(&self) -> u64;
-    /// Formats what the box office has to repay, if it has to.
-    fn due(&self) -> Option<String>;
-}
-
-impl IssuedExt for Order {
-    fn is_unconfirmed(&self) -> bool {
+    pub fn is_unconfirmed(&self) -> bool {
         (self.hold || self.bank_transfer.is_some()) && self.method.is_none()
     }
 
-    fn paid_by(&self) -> &'static str {
+    /// Returns how it was paid.
+    pub fn paid_by(&self) -> &'static str {
         if self.bank_transfer.is_some() && matches!(self.method, None | Some(IssueMethod::External)) {
             return t!("bank-transfer");
         }
@@ -47,18 +36,21 @@ impl IssuedExt for Order {
         self.method.map_or(if self.is_free() { t!("free") } else { t!("card-online") }, method_label)
     }
 
-    fn buyer(&self) -> &str {
+    /// Returns its buyer for staff: the name, or else the address.
+    pub fn buyer(&self) -> &str {
         self.name.as_deref().or(self.email.as_deref()).unwrap_or(t!("no-name"))
     }
 
-    fn due_minor(&self) -> u64 {
+    /// Returns what the box office has to repay, in minor units. That includes transferred money that has bought nothing.
+    pub fn due_minor(&self) -> u64 {
         let due =
             self.refunds.iter().filter(|it| (it.status, it.channel) == (RefundState::Owed, RefundChannel::BoxOffice));
         let transferred = self.bank_transfer.as_ref().and_then(|it| it.repayment_due?.minor(self.currency));
         due.map(|refund| refund.amount_minor).chain(transferred).sum()
     }
 
-    fn due(&self) -> Option<String> {
-        Some(self.due_minor()).filter(|minor| *minor > 0).map(|minor| money::of_minor(minor, self.currency.code()))
+    /// Formats what the box office has to repay, if it has to.
+    pub fn due(&self) -> Option<String> {
+        Some(self.due_minor()).filter(|minor| *minor > 0).map(|minor| of_minor(minor, self.currency))
     }
 }

@@ -1,52 +1,46 @@
-//! The refunds of an order, as the API returns them.
+//! The refunds of an order, and their wording.
 
 use holdfast_events::wire::refunds::{IssueMethod, RefundChannel, RefundHold, RefundReason, RefundState};
+use holdfast_events::wire::time::Rfc3339;
 use holdfast_language::t;
 use holdfast_ledger::entities::awaits_decision;
 use holdfast_ledger::id::TicketId;
-use holdfast_model::refunds::RefundView;
 
-use super::order::{Line, Order};
-use super::{BankTransferExt, LineExt, OrderExt, RefundRequestExt};
-use crate::ui::money;
-use crate::ui::when::{Moment, MomentExt};
+use crate::amounts::of_minor;
+use crate::labels::in_one_line;
+use crate::orders::{LineView, OrderView};
+use crate::refunds::{RefundRequestView, RefundView};
+use crate::times::ms;
 
-/// A refund of tickets or of an amount.
-pub type Refund = RefundView;
+impl RefundRequestView<'_> {
+    pub fn is_open(&self) -> bool {
+        self.answer.is_none()
+    }
 
-pub trait RefundExt {
-    fn has_failed(&self) -> bool;
-    /// Returns whether an operator has to decide if the buyer gets the money at all.
-    fn is_undecided(&self) -> bool;
-    fn can_be_withdrawn(&self) -> bool;
-    fn amount(&self, order: &Order) -> String;
-    fn state(&self) -> &'static str;
-    /// Returns the state in words, as an operator reads it.
-    fn state_at_desk(&self) -> &'static str;
-    /// Returns the style class for the colour of the state.
-    fn tone(&self) -> &'static str;
-    /// Returns what the refund is for.
-    fn subject(&self, order: &Order) -> String;
+    pub fn is_refused(&self) -> bool {
+        self.answer.as_deref() == Some("refused")
+    }
 }
 
-impl RefundExt for Refund {
-    fn has_failed(&self) -> bool {
+impl RefundView {
+    pub fn has_failed(&self) -> bool {
         self.status == RefundState::Failed
     }
 
-    fn is_undecided(&self) -> bool {
+    /// Returns whether an operator has to decide if the buyer gets the money at all.
+    pub fn is_undecided(&self) -> bool {
         self.failure.as_deref().is_some_and(awaits_decision)
     }
 
-    fn can_be_withdrawn(&self) -> bool {
+    pub fn can_be_withdrawn(&self) -> bool {
         matches!(self.status, RefundState::Owed | RefundState::Failed)
     }
 
-    fn amount(&self, order: &Order) -> String {
-        money::of_minor(self.withdrawn.as_ref().map_or(self.amount_minor, |it| it.amount_minor), order.currency.code())
+    pub fn amount(&self, order: &OrderView<'_>) -> String {
+        of_minor(self.withdrawn.as_ref().map_or(self.amount_minor, |it| it.amount_minor), order.currency)
     }
 
-    fn state(&self) -> &'static str {
+    pub fn state(&self) -> &'static str {
         match self.status {
             _ if self.withdrawn.is_some() || self.undoes_import => t!("withdrawn"),
             _ if self.unpaid => t!("invoice-cancelled"),
@@ -64,7 +58,8 @@ impl RefundExt for Refund {
         }
     }
 
-    fn state_at_desk(&self) -> &'static str {
+    /// Returns the state in words, as an operator reads it.
+    pub fn state_at_desk(&self) -> &'static str {
         match self.status {
             _ if self.undoes_import => "Import undone",
             RefundState::Owed if self.waits_for == Some(RefundHold::Cover) => {
@@ -79,7 +74,8 @@ impl RefundExt for Refund {
         }
     }
 
-    fn tone(&self) -> &'static str {
+    /// Returns the style class for the colour of the state.
+    pub fn tone(&self) -> &'static str {
         match self.status {
             RefundState::Owed | RefundState::Requested | RefundState::Pending => "wait",
             RefundState::Done if self.withdrawn.is_some() || self.unpaid || self.undoes_import => "off",
@@ -88,7 +84,8 @@ impl RefundExt for Refund {
         }
     }
 
-    fn subject(&self, order: &Order) -> String {
+    /// Returns what the refund is for.
+    pub fn subject(&self, order: &OrderView<'_>) -> String {
         let lines = order.tickets.iter().filter(|line| self.tickets.iter().any(|it| it.ticket_id == line.id));
         let tickets = lines.map(|line| order.ticket_name(line)).collect::<Vec<_>>().join("; ");
         match self.reason {
@@ -101,76 +98,44 @@ impl RefundExt for Refund {
     }
 }
 
-pub trait OrderRefundsExt {
+impl<'a> OrderView<'a> {
     /// Returns what tells a ticket apart from the order's others.
-    fn ticket_name(&self, line: &Line) -> String;
-    /// Returns whether every ticket was refunded or is being refunded, by refunds of single tickets.
-    fn is_all_refunding(&self) -> bool;
-    fn has_failed_refund(&self) -> bool;
-    /// Returns the refunds without those that undo an import or a confirmation, which buyers do not read as refunds.
-    fn money_refunds(&self) -> Vec<&Refund>;
-    /// Returns the names of the tickets whose import was undone, if there are any.
-    fn undone_names(&self) -> Option<String>;
-    /// Returns whether a refund was withdrawn, awaits a decision, or has ended an unpaid invoice or an import.
-    fn has_unpromised_refund(&self) -> bool;
-    /// Tells the buyer when to expect the refunds that are in progress.
-    fn refund_outlook(&self) -> &'static str;
-    fn is_on_invoice(&self) -> bool;
-    /// Returns whether an operator or the box office has paid a refund in another way than to a card.
-    fn has_manual_refund(&self) -> bool;
-    /// Returns the tickets that no refund has taken back or voided.
-    fn unrefunded_tickets(&self) -> Vec<&Line>;
-    fn has_valid_tickets(&self) -> bool;
-    /// Returns the tickets for which the buyer can request a refund. A change of the show overrules an earlier refusal.
-    fn requestable_tickets(&self) -> Vec<&Line>;
-    /// Returns the next time at which a refusal ends.
-    fn next_refusal_end(&self) -> Option<Moment>;
-    /// Returns whether a ticket has changed since its sale. Its buyer may then ask for a refund after the deadline.
-    fn has_changed_ticket(&self) -> bool;
-    /// Returns the names of the tickets in the open request, unless it is for the whole order.
-    fn requested_names(&self) -> Option<String>;
-    /// Returns the names of the refused tickets, unless they are the whole order.
-    fn refused_names(&self) -> Option<String>;
-    fn names_of(&self, ids: &[TicketId]) -> Option<String>;
-    /// Returns what is left of these tickets' prices.
-    fn refundable(&self, lines: &[&Line]) -> String;
-    fn refundable_of(&self, line: &Line) -> String;
-    /// Returns the part of the total that can still be refunded.
-    fn refundable_total(&self) -> String;
-}
-
-impl OrderRefundsExt for Order {
-    fn ticket_name(&self, line: &Line) -> String {
+    pub fn ticket_name(&self, line: &LineView<'a>) -> String {
         let short = self.shared_event().map(|_| line.short_name()).filter(|name| !name.is_empty());
         let date =
             line.seat.starts().filter(|_| !self.dates().is_empty()).map(|starts| starts.local).unwrap_or_default();
         let holder = line.holder_name.as_deref().unwrap_or_default().into();
         let parts = [holder, line.title.to_string(), line.seat.place_beside(&line.title), date];
-        short.unwrap_or_else(|| holdfast_model::labels::in_one_line(&parts))
+        short.unwrap_or_else(|| in_one_line(&parts))
     }
 
-    fn is_all_refunding(&self) -> bool {
+    /// Returns whether every ticket was refunded or is being refunded, by refunds of single tickets.
+    pub fn is_all_refunding(&self) -> bool {
         self.is_complete() && self.tickets.iter().all(|line| line.refund.is_some())
     }
 
-    fn has_failed_refund(&self) -> bool {
-        self.refunds.iter().any(Refund::has_failed)
+    pub fn has_failed_refund(&self) -> bool {
+        self.refunds.iter().any(RefundView::has_failed)
     }
 
-    fn money_refunds(&self) -> Vec<&Refund> {
+    /// Returns the refunds without those that undo an import or a confirmation, which buyers do not read as refunds.
+    pub fn money_refunds(&self) -> Vec<&RefundView> {
         self.refunds.iter().filter(|refund| !(refund.undoes_import || refund.unpaid && self.is_voided())).collect()
     }
 
-    fn undone_names(&self) -> Option<String> {
+    /// Returns the names of the tickets whose import was undone, if there are any.
+    pub fn undone_names(&self) -> Option<String> {
         let undone = self.refunds.iter().filter(|refund| refund.undoes_import);
         Some(undone.map(|refund| refund.subject(self)).collect::<Vec<_>>().join("; ")).filter(|names| !names.is_empty())
     }
 
-    fn has_unpromised_refund(&self) -> bool {
+    /// Returns whether a refund was withdrawn, awaits a decision, or has ended an unpaid invoice or an import.
+    pub fn has_unpromised_refund(&self) -> bool {
         self.refunds.iter().any(|it| it.withdrawn.is_some() || it.is_undecided() || it.unpaid || it.undoes_import)
     }
 
-    fn refund_outlook(&self) -> &'static str {
+    /// Tells the buyer when to expect the refunds that are in progress.
+    pub fn refund_outlook(&self) -> &'static str {
         match self.refunds.iter().find_map(|refund| refund.waits_for) {
             Some(RefundHold::Dispute) => t!("order-waits-until-bank-decided"),
             Some(RefundHold::Balance) => t!("order-delayed-on-side-not"),
@@ -184,70 +149,79 @@ impl OrderRefundsExt for Order {
         }
     }
 
-    fn is_on_invoice(&self) -> bool {
+    pub fn is_on_invoice(&self) -> bool {
         self.method == Some(IssueMethod::Invoice)
     }
 
-    fn has_manual_refund(&self) -> bool {
+    /// Returns whether an operator or the box office has paid a refund in another way than to a card.
+    pub fn has_manual_refund(&self) -> bool {
         self.refunds.iter().any(|refund| matches!(refund.channel, RefundChannel::Manual | RefundChannel::BoxOffice))
     }
 
-    fn unrefunded_tickets(&self) -> Vec<&Line> {
+    /// Returns the tickets that no refund has taken back or voided.
+    pub fn unrefunded_tickets(&self) -> Vec<&LineView<'a>> {
         self.tickets.iter().filter(|line| line.refund.is_none()).collect()
     }
 
-    fn has_valid_tickets(&self) -> bool {
+    pub fn has_valid_tickets(&self) -> bool {
         self.is_complete() && !self.unrefunded_tickets().is_empty() && !self.is_for_cancelled_shows()
     }
 
-    fn requestable_tickets(&self) -> Vec<&Line> {
-        let is_refused = |line: &Line| {
+    /// Returns the tickets for which the buyer can request a refund. A change of the show overrules an earlier refusal.
+    pub fn requestable_tickets(&self) -> Vec<&LineView<'a>> {
+        let is_refused = |line: &LineView<'a>| {
             self.refund_request.as_ref().is_some_and(|request| match request.refused_ticket_ids.as_slice() {
                 [] => request.is_refused(),
                 rejected => {
                     let is_entitled = line.changed_after_sale && line.sent_at.is_none();
-                    let has_ended = line.refused_until.is_some_and(|end| end.ms() <= self.server_time.ms());
+                    let has_ended = line.refused_until.is_some_and(|end| ms(end) <= ms(self.server_time));
                     rejected.contains(&line.id) && !is_entitled && !has_ended
                 }
             })
         };
-        let is_gone = |line: &Line| matches!(line.custody.as_deref(), Some("transferred" | "resold"));
+        let is_gone = |line: &LineView<'a>| matches!(line.custody.as_deref(), Some("transferred" | "resold"));
         self.unrefunded_tickets().into_iter().filter(|line| !is_refused(line) && !is_gone(line)).collect()
     }
 
-    fn next_refusal_end(&self) -> Option<Moment> {
+    /// Returns the next time at which a refusal ends.
+    pub fn next_refusal_end(&self) -> Option<Rfc3339> {
         let ends = self.unrefunded_tickets().into_iter().filter_map(|line| line.refused_until);
-        ends.filter(|end| end.ms() > self.server_time.ms()).min_by_key(Moment::ms)
+        ends.filter(|end| ms(*end) > ms(self.server_time)).min_by_key(|end| ms(*end))
     }
 
-    fn has_changed_ticket(&self) -> bool {
+    /// Returns whether a ticket has changed since its sale. Its buyer may then ask for a refund after the deadline.
+    pub fn has_changed_ticket(&self) -> bool {
         self.tickets.iter().any(|line| line.changed_after_sale)
     }
 
-    fn requested_names(&self) -> Option<String> {
+    /// Returns the names of the tickets in the open request, unless it is for the whole order.
+    pub fn requested_names(&self) -> Option<String> {
         self.names_of(&self.open_request()?.open_ticket_ids)
     }
 
-    fn refused_names(&self) -> Option<String> {
+    /// Returns the names of the refused tickets, unless they are the whole order.
+    pub fn refused_names(&self) -> Option<String> {
         self.names_of(&self.refused_request()?.refused_ticket_ids)
     }
 
-    fn names_of(&self, ids: &[TicketId]) -> Option<String> {
+    pub fn names_of(&self, ids: &[TicketId]) -> Option<String> {
         let lines = self.tickets.iter().filter(|line| ids.contains(&line.id));
         let names: Vec<String> = lines.map(|line| self.ticket_name(line)).collect();
         (!names.is_empty() && names.len() < self.tickets.len()).then(|| names.join("; "))
     }
 
-    fn refundable(&self, lines: &[&Line]) -> String {
-        let left = |line: &&Line| line.refundable.as_ref().unwrap_or(&line.price).minor(self.currency);
-        money::of_minor(lines.iter().filter_map(left).sum(), self.currency.code())
+    /// Returns what is left of these tickets' prices.
+    pub fn refundable(&self, lines: &[&LineView<'a>]) -> String {
+        let left = |line: &&LineView<'a>| line.refundable.as_ref().unwrap_or(&line.price).minor(self.currency);
+        of_minor(lines.iter().filter_map(left).sum(), self.currency)
     }
 
-    fn refundable_of(&self, line: &Line) -> String {
+    pub fn refundable_of(&self, line: &LineView<'a>) -> String {
         self.refundable(&[line])
     }
 
-    fn refundable_total(&self) -> String {
+    /// Returns the part of the total that can still be refunded.
+    pub fn refundable_total(&self) -> String {
         self.refundable(&self.tickets.iter().collect::<Vec<_>>())
     }
 }
