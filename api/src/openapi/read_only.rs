@@ -19,8 +19,8 @@ const READ_ONLY: &[(&str, &str)] = &[
         "BuyerEmail",
         "awaitsCapture bankTransfer chargedBack createdAt currency emailRejected exchanged expiresAt expiresInSeconds \
          extensionsLeft externalId fromWaitingList hold id imported issuedBy language mayBeCharged mayRefund method \
-         name paymentId reason refundRequest refunded refunds serverTime status ticket tickets total userId version \
-         withheldEmails",
+         name otherShowsTotal paymentId reason refundRequest refunded refunds serverTime status ticket tickets total \
+         userId version withheldEmails",
     ),
     (
         "CategoryChange",

@@ -26,6 +26,9 @@ const FIXED: &[(&str, &str)] = &[
     ("/api/shows/{id}", "/questions/0/kind"),
     ("/api/shows/{id}", "/questions/0/onReceipt"),
     ("/api/shows/{id}", "/questions/0/per"),
+    // The category is no add-on.
+    ("/api/shows/{id}/categories/{categoryId}", "/saleEndsAt"),
+    ("/api/shows/{id}/categories/{categoryId}", "/ticketsPerBuyerMax"),
     // The ticket sells after the start.
     ("/api/tickets/{id}", "/delivery"),
 ];
