@@ -41,14 +41,14 @@ async fn an_error_stays_when_its_page_is_renewed() {
     let moved = json!({ "startsAt": "2031-02-21T19:30:00Z" });
     shop.ask(ApiRequest::post(format!("/api{play}/move"), moved).by(&shop.seller), 202).await;
     pay(&browser, "tok_visa").await;
-    browser.wait_for("A ticket has changed").await;
+    browser.wait_for("The event has changed").await;
     browser.run("document.addEventListener('shown', () => { window.isRenewed = true })").await;
     browser.run("document.dispatchEvent(new Event('visibilitychange'))").await;
     browser.wait_for_script("return window.isRenewed === true").await;
-    assert!(browser.says("A ticket has changed").await && browser.says("Nothing was charged").await);
+    assert!(browser.says("The event has changed").await && browser.says("Nothing was charged").await);
     pay(&browser, "tok_visa").await;
     browser.css("#paid").await;
-    assert!(!browser.says("A ticket has changed").await);
+    assert!(!browser.says("The event has changed").await);
     browser.close().await;
 }
 

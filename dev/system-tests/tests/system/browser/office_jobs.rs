@@ -201,7 +201,7 @@ async fn an_operator_sees_that_all_is_well_and_refunds_an_order_by_part_of_an_ad
         let script = "const list = document.querySelector('.scroll'); return list.scrollWidth - list.clientWidth";
         assert_eq!(browser.run(script).await, 0, "a row fits the screen");
         taps.press("Refund", "The buyer gets").await;
-        taps.tap("#refund button", "The refund is").await;
+        taps.tap("#refund button", "The tickets are no longer valid").await;
         taps.assert_at_most(5);
         let refunded = shop.ask(ApiRequest::get(format!("/api/orders/{order}")).by(&buyer), 200).await;
         assert_eq!(refunded["refunds"][0]["tickets"].as_array().map(Vec::len), Some(2), "{refunded}");
