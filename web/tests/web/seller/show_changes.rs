@@ -59,7 +59,8 @@ async fn a_move_is_made_as_previewed_and_replaces_the_calendar_entry() {
 
     let progress = sold.move_to("2091-04-17T19:30", "2091-04-17T19:30").await.is(303).location;
     sold.organiser.get(&progress).await.is(200).has("17 Apr 2091").has("<strong>Move</strong>");
-    sold.buyer.get(&sold.order).await.is(200).has("This event has moved").has("granted at once");
+    let order = sold.buyer.get(&sold.order).await.is(200).has("This event has moved").has("granted at once");
+    order.has(&format!("href=\"{}#money-back\"", sold.order)).has("id=\"money-back\"");
     let moved = sold.calendar_entry("DTSTART:20910417T183000Z").await;
     sold.move_to("2091-04-10T19:30", "2091-04-10T19:30").await.is(303);
     let back = sold.calendar_entry("DTSTART:20910410T183000Z").await;
