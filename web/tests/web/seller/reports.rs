@@ -37,7 +37,7 @@ async fn a_cancelled_date_is_in_no_count_and_its_tickets_cannot_be_sold_again() 
     office.get("/sell").await.has("2 of 5,000 sold");
     show.send("POST", "/cancel", Value::Null).await.is(202);
     buyer.until(&format!("/api/orders/{order}"), |order| order.body["status"] == "refunded").await;
-    office.get("/sell").await.is(200).has_not(" sold</span>");
+    office.get("/sell").await.is(200).has_not(" sold</span>").has(">Cancelled</span>");
     office.get(&format!("/sell/shows/{}/dates", show.id)).await.has("<dt>Sold</dt><dd>0</dd>");
     office.get("/sell/sales").await.has(">Refunded<").has("Refund in progress").has_not("Can be sold again");
 }
