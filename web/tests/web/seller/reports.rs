@@ -33,13 +33,15 @@ async fn a_cancelled_date_is_in_no_count_and_its_tickets_cannot_be_sold_again() 
     let (office, organiser) = Browser::with_client().await;
     let mut show = show_at(&organiser, &tonight(), 20).await;
     let (mut buyer, order) = sell_online(&show).await;
-    show.send("POST", "/issue", json!({"quantity": 1, "method": "cash"})).await.is(201);
+    let cash = show.send("POST", "/issue", json!({"quantity": 1, "method": "cash"})).await.is(201).id();
     office.get("/sell").await.has("2 of 5,000 sold");
     show.send("POST", "/cancel", Value::Null).await.is(202);
     buyer.until(&format!("/api/orders/{order}"), |order| order.body["status"] == "refunded").await;
     office.get("/sell").await.is(200).has_not(" sold</span>").has(">Cancelled</span>");
     office.get(&format!("/sell/shows/{}/dates", show.id)).await.has("<dt>Sold</dt><dd>0</dd>");
     office.get("/sell/sales").await.has(">Refunded<").has("Refund in progress").has_not("Can be sold again");
+    let listed = Browser::operator().await.get(&format!("/operator/orders?q={cash}")).await;
+    listed.is(200).has(" to repay</span>").has_not("open=refund");
 }
 
 #[tokio::test(start_paused = true)]
