@@ -1,5 +1,7 @@
 //! Held tickets and transfers, as the API returns them.
 
+use holdfast_model::days::days_label;
+use holdfast_model::display::kind_with_days;
 use holdfast_model::times::VenueTime;
 use holdfast_model::transfers::{OfferedTicket, TransferView};
 
@@ -14,7 +16,7 @@ pub type Named = OfferedTicket<'static>;
 
 pub trait NamedExt {
     fn event(&self) -> &str;
-    /// Returns the seat, or the title of a ticket without one.
+    /// Returns the seat, or the title of a ticket without one, with its days.
     fn place(&self) -> String;
     /// Returns whether both are for one event, which a list then names once.
     fn shares_event(&self, other: &Named) -> bool;
@@ -28,7 +30,9 @@ impl NamedExt for Named {
     }
 
     fn place(&self) -> String {
-        Some(self.seat.place()).filter(|place| !place.is_empty()).unwrap_or_else(|| self.title.to_string())
+        let (place, admits) = (self.seat.place(), &self.seat.admits);
+        let name = if place.is_empty() { &*self.title } else { &place };
+        kind_with_days(name, &days_label(&admits.day_times), admits.is_add_on())
     }
 
     fn shares_event(&self, other: &Named) -> bool {
