@@ -243,10 +243,10 @@ screens: tools-browser tools-screens
 	cp docs/screens/show-light.png docs/screens/readme.png
 	mogrify -crop 1280x1365+0+0 +repage -resize x800 -strip docs/screens/readme.png
 
-# Measures the build that people install, and rewrites the tables of docs/results/BENCHMARKS.md. QUICK=1 has fewer rounds and
+# Measures the build that people install, and rewrites the tables of dev/bench/BENCHMARKS.md. QUICK=1 has fewer rounds and
 # shorter loads. OF=FILE measures another build, and PGO=0 a plain one. Both only print their tables.
 MEASURED := $(or $(OF),$(PACKAGED))
-WRITE := $(if $(OF),,$(if $(OPTIMISED),--write docs/results/BENCHMARKS.md))
+WRITE := $(if $(OF),,$(if $(OPTIMISED),--write dev/bench/BENCHMARKS.md))
 BENCH_SALE = "$(PACKAGED)" bench sale --holdfast "$(MEASURED)" $(WRITE)
 bench: bench-cost bench-compare bench-sale bench-room bench-crowd bench-failover bench-archive bench-drill bench-greedy bench-orders \
 	bench-stadium

@@ -3,7 +3,7 @@
 //! A handler validates and authenticates a request, turns it into a command or a query, and responds with the ledger's
 //! result. [`router()`] opens no sockets and reads no clock, so the simulator uses the same routes that [`server`]
 //! serves on a port. Routes, bodies, messages and status codes are those of the original application (see
-//! `docs/reference/COMPATIBILITY.md`). The member `code` distinguishes the cases that the original could not.
+//! `api/tests/COMPATIBILITY.md`). The member `code` distinguishes the cases that the original could not.
 //!
 //! The layers, from the bottom up: `wire` has headers, errors and values, `app` the shared state, and `extract` the
 //! parts of a request that handlers need. Above them are `routes`, `services`, `operator` and `openapi`. Each imports

@@ -1,4 +1,4 @@
-//! Rows X1 to X13 of `docs/reference/COMPATIBILITY.md`, which concern all routes: errors, idempotency, freshness, limits, health.
+//! Rows X1 to X13 of `api/tests/COMPATIBILITY.md`, which concern all routes: errors, idempotency, freshness, limits, health.
 
 use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;

@@ -1,4 +1,4 @@
-//! The D rows of `docs/reference/COMPATIBILITY.md`: defects of the original application that HTTP shows and no other file tests.
+//! The D rows of `api/tests/COMPATIBILITY.md`: defects of the original application that HTTP shows and no other file tests.
 
 use futures_util::future::join_all;
 use holdfast_testkit::client::{Client, a_ticket_and_a_buyer};

@@ -82,7 +82,7 @@ struct Guide {
 
 impl Guide {
     fn open(name: &str, client: Client) -> Guide {
-        let page = std::fs::read_to_string(format!("{}/../docs/reference/{name}", env!("CARGO_MANIFEST_DIR")));
+        let page = std::fs::read_to_string(format!("{}/../docs/api/{name}", env!("CARGO_MANIFEST_DIR")));
         let page = page.expect("the guide");
         let blocks = page.split("```").skip(1).step_by(2);
         let blocks = blocks.map(|block| block.strip_prefix("http\n").expect("each block is a request").to_string());

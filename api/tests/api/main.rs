@@ -1,4 +1,4 @@
-//! The API as a client meets it. Each row of `docs/reference/COMPATIBILITY.md` has a test named after it.
+//! The API as a client meets it. Each row of `api/tests/COMPATIBILITY.md` has a test named after it.
 #![cfg(not(madsim))]
 
 mod accounts;

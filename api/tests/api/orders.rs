@@ -1,4 +1,4 @@
-//! Rows O1 to O16 of `docs/reference/COMPATIBILITY.md`, as far as HTTP shows them, and the further rules of orders.
+//! Rows O1 to O16 of `api/tests/COMPATIBILITY.md`, as far as HTTP shows them, and the further rules of orders.
 
 use std::time::Duration;
 

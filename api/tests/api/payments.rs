@@ -1,4 +1,4 @@
-//! Rows P1 to P8 of `docs/reference/COMPATIBILITY.md`: payments, declines, retries, and money that arrives too late.
+//! Rows P1 to P8 of `api/tests/COMPATIBILITY.md`: payments, declines, retries, and money that arrives too late.
 
 use std::time::Duration;
 

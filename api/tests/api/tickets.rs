@@ -1,4 +1,4 @@
-//! Rows T1 to T17 of `docs/reference/COMPATIBILITY.md`, and the further rules of tickets.
+//! Rows T1 to T17 of `api/tests/COMPATIBILITY.md`, and the further rules of tickets.
 
 use holdfast_testkit::client::{Client, NO_SUCH_ID, PASSWORD, a_ticket_and_a_buyer, new_email};
 use holdfast_testkit::network::SHARED_URL;

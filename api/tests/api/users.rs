@@ -1,4 +1,4 @@
-//! Rows A1 to A13, X9 and X10 of `docs/reference/COMPATIBILITY.md`: accounts and sessions.
+//! Rows A1 to A13, X9 and X10 of `api/tests/COMPATIBILITY.md`: accounts and sessions.
 
 use holdfast_api::Settings;
 use holdfast_ledger::entities::ShopSetting;

@@ -292,11 +292,7 @@ fn the_check_sees_a_planted_word_and_no_comment() {
 #[test]
 fn paths_in_documents_exist() {
     let mut checked = 0;
-    let entries = |dir: PathBuf| fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path());
-    for page in entries(root().join("docs")).flat_map(entries).chain(entries(root().join("docs"))) {
-        if page.extension().is_none_or(|extension| extension != "md") {
-            continue;
-        }
+    for page in crate::documents::pages() {
         let text = fs::read_to_string(&page).expect("a readable page");
         // Strings in backticks, outside code blocks.
         let prose = text.split("\n```").step_by(2).flat_map(str::lines);

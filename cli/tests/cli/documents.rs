@@ -11,17 +11,12 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-fn page(name: &str) -> String {
-    fs::read_to_string(root().join("docs").join(name)).unwrap_or_else(|error| panic!("docs/{name}: {error}"))
-}
-
-/// Returns the paths of the manual's pages, relative to `docs/`.
-fn pages() -> Vec<String> {
-    let in_directory = |dir: &'static str| {
-        let names = fs::read_dir(root().join("docs").join(dir)).expect(dir).flatten().map(|entry| entry.file_name());
-        names.map(move |name| format!("{dir}/{}", name.display())).filter(|name| name.ends_with(".md"))
-    };
-    [".", "selling", "operating", "reference", "internals", "results"].into_iter().flat_map(in_directory).collect()
+/// Returns the paths of the manual's pages, and of those next to the code.
+pub fn pages() -> Vec<PathBuf> {
+    let manual = ["docs", "docs/selling", "docs/operating", "docs/api", "docs/reference", "deploy", "."];
+    let internals = ["docs/internals", "api/tests", "dev", "dev/bench", "ledger", "raft", "sim"];
+    let files = manual.into_iter().chain(internals).flat_map(|dir| fs::read_dir(root().join(dir)).expect(dir));
+    files.flatten().map(|file| file.path()).filter(|path| path.extension().is_some_and(|it| it == "md")).collect()
 }
 
 /// Returns the text of all sources below a directory.
@@ -64,11 +59,12 @@ fn rows_of(test: &str) -> impl Iterator<Item = String> {
 
 #[test]
 fn numbered_tests_have_a_row_in_the_compatibility_page() {
-    let (page, code) = (page("reference/COMPATIBILITY.md"), sources(&root().join(NUMBERED)));
+    let page = fs::read_to_string(root().join("api/tests/COMPATIBILITY.md")).expect("api/tests/COMPATIBILITY.md");
+    let code = sources(&root().join(NUMBERED));
     let mut numbered = 0;
     for test in functions(&code) {
         for row in rows_of(test) {
-            assert!(page.contains(&format!("\n| {row} |")), "{test}: docs/reference/COMPATIBILITY.md has no row {row}");
+            assert!(page.contains(&format!("\n| {row} |")), "{test}: api/tests/COMPATIBILITY.md has no row {row}");
             numbered += 1;
         }
     }
@@ -77,9 +73,8 @@ fn numbered_tests_have_a_row_in_the_compatibility_page() {
 
 #[test]
 fn links_between_documents_lead_somewhere() {
-    let others = ["README.md", "CHANGELOG.md", "SECURITY.md", "deploy/README.md"].map(String::from);
-    for name in pages().iter().map(|page| format!("docs/{page}")).chain(others) {
-        let path = root().join(&name);
+    for path in pages() {
+        let name = path.display();
         let (dir, text) = (path.parent().expect("a directory"), fs::read_to_string(&path).expect("a readable page"));
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         for link in links.filter(|link| !link.contains(':')) {

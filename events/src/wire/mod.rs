@@ -2,7 +2,7 @@
 //!
 //! The outbox stores events in the ledger's encoding. The message is a pure function of that row, so every node would
 //! publish the same bytes. An event is a CloudEvent in binary mode: its context is in the headers, and its body is
-//! JSON. The first six types also have the fields of the original application (`docs/reference/COMPATIBILITY.md`). The structs of
+//! JSON. The first six types also have the fields of the original application (`api/tests/COMPATIBILITY.md`). The structs of
 //! [`types`] are the definition, from which the JSON Schemas, the AsyncAPI document and the TypeScript types in
 //! `events/schemas/` are generated.
 //!

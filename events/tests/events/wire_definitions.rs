@@ -36,11 +36,11 @@ fn the_schemas_match_the_types() {
     assert_eq!(kept, made, "no file of a removed type");
 }
 
-/// Compares the table of types in `docs/reference/EVENTS.md` with the types. `UPDATE_GOLDENFILES=1` writes it.
+/// Compares the table of types in `docs/api/EVENTS.md` with the types. `UPDATE_GOLDENFILES=1` writes it.
 #[test]
 fn the_document_lists_all_types() {
-    let path = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/EVENTS.md"));
-    let document = std::fs::read_to_string(path).expect("docs/reference/EVENTS.md");
+    let path = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/api/EVENTS.md"));
+    let document = std::fs::read_to_string(path).expect("docs/api/EVENTS.md");
     let (begin, end) = ("<!-- types: made by a test -->\n", "<!-- end of types -->");
     let (before, rest) = document.split_once(begin).expect("where the table begins");
     let (kept, after) = rest.split_once(end).expect("where the table ends");
@@ -48,10 +48,7 @@ fn the_document_lists_all_types() {
     if std::env::var_os("UPDATE_GOLDENFILES").is_some() {
         std::fs::write(path, format!("{before}{begin}{table}{end}{after}")).expect("a file");
     } else {
-        assert!(
-            kept == table,
-            "docs/reference/EVENTS.md: run this test with UPDATE_GOLDENFILES=1 and look at the table"
-        );
+        assert!(kept == table, "docs/api/EVENTS.md: run this test with UPDATE_GOLDENFILES=1 and look at the table");
     }
 }
 

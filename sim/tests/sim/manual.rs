@@ -1,4 +1,4 @@
-//! The worked example, the faults and the shrunk schedule that `docs/internals/SIMULATION.md` shows can be run.
+//! The worked example, the faults and the shrunk schedule that `sim/SIMULATION.md` shows can be run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -29,8 +29,8 @@ const OTHERS: [&str; 13] = [
 ];
 
 pub fn document(name: &str) -> String {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/internals").join(name);
-    fs::read_to_string(path).unwrap_or_else(|error| panic!("docs/internals/{name}: {error}"))
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(name);
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("sim/{name}: {error}"))
 }
 
 /// Returns the manual from a heading to the next chapter.

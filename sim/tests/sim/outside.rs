@@ -1,4 +1,4 @@
-//! A crate outside the workspace works by following `docs/internals/EXPERIMENTS.md`.
+//! A crate outside the workspace works by following `sim/EXPERIMENTS.md`.
 
 use std::fs;
 use std::os::unix::fs::symlink;

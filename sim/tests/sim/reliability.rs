@@ -1,4 +1,4 @@
-//! The tables of `docs/reference/RELIABILITY.md` and `docs/results/PLANTED-BUGS.md` are complete, and those of faults
+//! The tables of `docs/reference/RELIABILITY.md` and `sim/PLANTED-BUGS.md` are complete, and those of faults
 //! and guarantees name only things that exist.
 
 use std::collections::BTreeSet;
@@ -80,7 +80,7 @@ fn every_check_and_every_planted_bug_has_a_row() {
     for check in CHECKS.iter().map(|check| check.name).chain(DURING_THE_RUN) {
         assert!(names(&promises).contains(&check), "no promise names the check {check}");
     }
-    let bugs = fs::read_to_string(repository().join("docs/results/PLANTED-BUGS.md")).expect("the page of planted bugs");
+    let bugs = fs::read_to_string(repository().join("sim/PLANTED-BUGS.md")).expect("the page of planted bugs");
     for bug in Bug::ALL {
         assert!(bugs.lines().any(|line| line.starts_with(&format!("| {bug} |"))), "{bug} is not in the table");
     }

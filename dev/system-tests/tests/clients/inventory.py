@@ -1,4 +1,4 @@
-"""Follows docs/reference/INVENTORY.md with a client that was generated from the OpenAPI document.
+"""Follows docs/api/INVENTORY.md with a client that was generated from the OpenAPI document.
 
 Usage: inventory.py URL EMAIL PASSWORD, for an approved organiser. The package `holdfast_client` must be on the path.
 It prints `back up` and `restore` when the shop should do that, and continues after a line on its input.

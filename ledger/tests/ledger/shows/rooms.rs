@@ -56,7 +56,7 @@ fn a_rank_is_the_time_and_the_beginning_of_a_sha256() {
 fn the_worked_example_of_the_manual_has_its_rank() {
     let token = RoomToken { subject: [0xaa; 16], issued_ms: 0 };
     let rank = Rank::of(&std::array::from_fn(|at| at as u8), 1, &token).to_string();
-    assert!(include_str!("../../../../docs/reference/ROOM-PROTOCOL.md").contains(&format!("| `{rank}` |")), "{rank}");
+    assert!(include_str!("../../../../docs/api/ROOM-PROTOCOL.md").contains(&format!("| `{rank}` |")), "{rank}");
 }
 
 /// Pearson's test of independence between the deciles of arrival and of rank. With 81 degrees of freedom, chance exceeds

@@ -1,4 +1,4 @@
-# What surrounds the commands of docs/selling/FIRST-SALE.md: test doubles for Debian's packages, and the steps that an organiser
+# What surrounds the commands of docs/operating/FIRST-SALE.md: test doubles for Debian's packages, and the steps that an organiser
 # takes in a browser. /desk has the package, nginx, nats-server, certbot, the shop's certificate, `answers`, `shop.toml` and `mails/`.
 
 DOMAIN=tickets.example.org

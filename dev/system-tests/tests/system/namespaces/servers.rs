@@ -49,7 +49,7 @@ impl Guides {
     fn read() -> Guides {
         let page = |name: &str| blocks(&read(&format!("../../docs/{name}.md")));
         let [install, open, checks, upgrade, restore, undo] =
-            page("selling/FIRST-SALE").try_into().expect("six blocks");
+            page("operating/FIRST-SALE").try_into().expect("six blocks");
         let [invite, join, admit, invite_successor, follow_successor, alone] =
             page("operating/GROWING").try_into().expect("six blocks");
         Guides {
