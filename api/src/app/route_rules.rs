@@ -89,6 +89,12 @@ impl RouteTable {
         self.0.write().expect(POISONED).entry(route.into()).or_default().push((method, rules));
     }
 
+    /// Returns the method and the path of each route.
+    pub fn all(&self) -> Vec<(Method, String)> {
+        let routes = self.0.read().expect(POISONED);
+        routes.iter().flat_map(|(route, all)| all.iter().map(|(method, _)| (method.clone(), route.clone()))).collect()
+    }
+
     /// Returns the rules of a request's route. Static files and unknown routes accept no key, and are never shed.
     pub fn of(&self, parts: &Parts) -> RouteRules {
         let method = if parts.method == Method::HEAD { &Method::GET } else { &parts.method };

@@ -50,8 +50,8 @@ pub struct StateStore {
     undo: Vec<(Table, Key, Option<Row>)>,
     watches: Watches,
     pub(super) effort: Effort,
-    /// The rows that were read by key and written so far, by the number of their table.
-    counts: Vec<[AtomicU64; 2]>,
+    /// The rows that were read by key, written, and read in ranges so far, by the number of their table.
+    counts: Vec<[AtomicU64; 3]>,
 }
 
 fn store_error(error: EngineError) -> StoreError {
@@ -85,8 +85,14 @@ impl StateStore {
 
     /// Returns how many rows of each table this store has read by key, and how many it has written or deleted.
     pub fn row_counts(&self) -> Vec<(Table, [u64; 2])> {
-        let counts = |table: Table| self.counts[table as usize].each_ref().map(|count| count.load(Ordering::Relaxed));
+        let counts = |table: Table| [0, 1].map(|kind| self.counts[table as usize][kind].load(Ordering::Relaxed));
         Table::ALL.iter().map(|table| (*table, counts(*table))).collect()
+    }
+
+    /// Returns how many rows of a table this store has read, by key and in ranges. An empty range counts as one row.
+    pub fn rows_read(&self, table: Table) -> u64 {
+        let [by_key, _, in_ranges] = &self.counts[table as usize];
+        by_key.load(Ordering::Relaxed) + in_ranges.load(Ordering::Relaxed)
     }
 
     /// Returns the memory of the active generation, in bytes.
@@ -230,11 +236,14 @@ impl Read for StateStore {
         order: Order,
         limit: usize,
     ) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
+        let in_ranges = &self.counts[table as usize][2];
+        in_ranges.fetch_add(1, Ordering::Relaxed);
         let Start::At(start) = self.start(table, from)? else { return Ok(Vec::new()) };
         if to.is_some_and(|to| to <= &start[..]) {
             return Ok(Vec::new());
         }
         let rows = self.merge(table, &start, to, order, limit)?;
+        in_ranges.fetch_add(rows.len().saturating_sub(1) as u64, Ordering::Relaxed);
         let first = rows.first().map(|(key, _)| &key[..]).or(to);
         if order == Order::Ascending && limit > 0 && first != Some(&start[..]) {
             self.record_start(table, from, first);
