@@ -79,7 +79,7 @@ unexport RUSTC_WORKSPACE_WRAPPER
 .PHONY: dev mutants-safety binary smoke test-package bench-program
 .PHONY: doc audit setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
-.PHONY: bench-payouts bench-drill bench-stadium bench-crowd bench-large
+.PHONY: bench-features bench-payouts bench-drill bench-stadium bench-crowd bench-large
 
 run: export CARGO_INCREMENTAL := 0
 run: tools-run build
@@ -305,6 +305,11 @@ bench-large: bench-build
 # The daily run of payouts for 10,000 sellers, next to a sale. It uses the tests' build.
 bench-payouts: tools-check
 	$(IGNORED_TESTS) -E 'test(/^payments::daily_run::/)'
+
+# Times every feature in a large shop and in a tenth of it. It uses the tests' build.
+# SHAPE="dates=10 buyers=5000" gives other sizes to parts of web/tests/web/growth/shop.txt.
+bench-features: tools-check
+	SHAPE="$(SHAPE)" $(IGNORED_TESTS) -E 'test(/^growth::bench::/)'
 
 # Counts what a lock and a purchase cost.
 bench-cost: bench-build

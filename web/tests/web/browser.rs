@@ -176,7 +176,7 @@ impl Browser {
     }
 
     /// Sends a request with the cookies for its URL, and keeps those of the response.
-    async fn fetch(&self, mut request: reqwest::RequestBuilder) -> reqwest::Response {
+    pub async fn fetch(&self, mut request: reqwest::RequestBuilder) -> reqwest::Response {
         let url = request.try_clone().expect("no stream").build().expect("a valid request").url().clone();
         if let Some(cookies) = self.cookies.cookies(&url) {
             request = request.header("cookie", cookies);

@@ -4,6 +4,7 @@
 mod account;
 mod browser;
 mod door;
+mod growth;
 mod operator;
 mod seller;
 mod shop;
