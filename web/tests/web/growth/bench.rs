@@ -5,11 +5,13 @@ use std::collections::BTreeMap;
 
 use holdfast_ledger::invariants::check_invariants;
 
-use super::calls::{self, Call, Cost, FACTOR_MAX};
+use super::calls::{self, Call, Cost, FACTOR_MAX, reads_more};
 use super::script::{self, Line, Part};
 use super::shop::Shop;
 
 const RUNS: usize = 5;
+/// The benchmark's own writes make short lists longer, which is not growth.
+const FEW_ROWS: u64 = 100;
 const SHOWS_PAGE: &str = "visitor GET /shows/$show";
 const FRONT_PAGE: &str = "visitor GET /";
 
@@ -24,7 +26,7 @@ fn medians(call: &Call) -> [u64; 2] {
 
 fn grows(call: &Call) -> bool {
     let [small, large] = medians(call);
-    call.reads_more() || large > FACTOR_MAX * small
+    (reads_more(call.last()) && call.last()[1].rows() > FEW_ROWS) || large > FACTOR_MAX * small
 }
 
 fn print<'a>(title: &str, calls: impl Iterator<Item = &'a Call>) {
@@ -33,11 +35,11 @@ fn print<'a>(title: &str, calls: impl Iterator<Item = &'a Call>) {
     );
     for call in calls {
         let [small_ms, large_ms] = medians(call).map(|us| us as f64 / 1e3);
-        let [small, large] = call.first();
+        let [small, large] = call.last();
         println!(
             "| `{}` | {small_ms:.1} → {large_ms:.1} | {} | {} → {} | {} | {} |",
             call.name(),
-            large.cpu_us / 1_000,
+            call.first()[1].cpu_us / 1_000,
             small.rows(),
             large.rows(),
             large.bytes / 1_000,
@@ -90,6 +92,8 @@ async fn every_feature_is_timed() {
     let listed = script::lines_of("grows");
     let is_listed = |call: &&Call| listed.iter().any(|line| call.is_named_by(line));
     print("The dearest calls", calls.iter().take(10));
+    let cached = script::lines_of("cached");
+    print("Calls that fill a cache", calls.iter().filter(|call| cached.iter().any(|line| call.is_named_by(line))));
     print("The dearest calls that do not grow", calls.iter().filter(|call| !grows(call)).take(10));
     print("Calls that grow, and are listed", calls.iter().filter(|call| grows(call)).filter(is_listed));
     print("Other calls that grow", calls.iter().filter(|call| grows(call) && !is_listed(call)));

@@ -49,6 +49,10 @@ impl Cost {
     }
 }
 
+pub fn reads_more([small, large]: [&Cost; 2]) -> bool {
+    large.rows() > FACTOR_MAX * small.rows().max(1)
+}
+
 fn rows_read(world: &World) -> Vec<u64> {
     world.node.read_now(|state| Ok(Table::ALL.iter().map(|table| state.store().rows_read(*table)).collect())).unwrap()
 }
@@ -85,12 +89,11 @@ impl Call {
         self.runs.each_ref().map(|runs| &runs[0])
     }
 
-    pub fn reads_more(&self) -> bool {
-        let [small, large] = self.first();
-        large.rows() > FACTOR_MAX * small.rows().max(1)
+    pub fn last(&self) -> [&Cost; 2] {
+        self.runs.each_ref().map(|runs| &runs[runs.len() - 1])
     }
 
-    /// Returns whether a line of the part `grows` names this call.
+    /// Returns whether a line of the parts `grows` and `cached` names this call.
     pub fn is_named_by(&self, listed: &str) -> bool {
         let Line { method, path, .. } = Line::of(&self.line);
         listed.starts_with(&format!("{method} {path} "))
@@ -145,10 +148,11 @@ async fn find_reads(shop: &mut Shop, failures: &mut Vec<String>) -> Vec<String> 
 }
 
 /// Grows each part to a tenth of its size and then to all of it, and makes every call `runs` times in both shops.
-/// `after` gets each shop once its calls are made.
+/// A call that fills a cache runs at least twice. `after` gets each shop once its calls are made.
 pub async fn measure(size: impl Fn(&Part) -> u32, runs: usize, mut after: impl AsyncFnMut(&mut Shop)) -> Vec<Call> {
     let mut shop = Shop::start().await;
     let (mut reads, mut changes, mut failures) = (Vec::new(), Call::all(script::lines_of("changes")), Vec::new());
+    let cached = script::lines_of("cached");
     for step in 0..2 {
         for part in script::parts().iter().filter(|part| !part.sizes.is_empty()) {
             let tenth = size(part) / 10;
@@ -160,7 +164,8 @@ pub async fn measure(size: impl Fn(&Part) -> u32, runs: usize, mut after: impl A
         clock::advance(Duration::from_secs(5)).await;
         shop.empty_caches();
         for call in &mut reads {
-            for _ in 0..runs {
+            let fills_cache = cached.iter().any(|line| call.is_named_by(line));
+            for _ in 0..runs.max(1 + usize::from(fills_cache)) {
                 failures.extend(call.run(&mut shop, step).await.err());
             }
         }
