@@ -5,7 +5,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{Admission, Dispute, Holding, Offer, Order, OrderStatus, Payment, PaymentStatus, Show, Ticket};
+use crate::entities::{
+    Admission, DaySpan, Dispute, Holding, Offer, Order, OrderStatus, Payment, PaymentStatus, Show, Ticket,
+};
 use crate::id::{OrderId, TicketId, UserId};
 use crate::limits::{OFFERS_PER_TICKET_MAX, RESALE_CHARGE_AGE_MS_MAX};
 use crate::outcome::{Obstacle, Refusal};
@@ -124,8 +126,8 @@ pub(crate) fn resale_end_ms(
     now_ms: u64,
     version: Version,
 ) -> Result<u64, Obstacle> {
-    let days = ticket.tagged.days.filter(|_| Feature::DayResales.enabled(version));
-    let days_end_ms = show.zip(days).and_then(|(show, days)| show.day_spans(days).last()?.ends_ms);
+    let days = show.zip(ticket.tagged.days).map(|(show, days)| show.day_spans(days));
+    let days_end_ms = resale_days_end_ms(&days.unwrap_or_default(), version);
     let ends_ms = transfers_end_ms(ticket, show).min(sale_ends_ms(ticket)).min(days_end_ms.unwrap_or(u64::MAX));
     match show {
         Some(show) if show.is_cancelled() => Err(Obstacle::ShowCancelled),
@@ -133,6 +135,11 @@ pub(crate) fn resale_end_ms(
         _ if now_ms >= ends_ms => Err(Obstacle::Closed),
         _ => Ok(ends_ms),
     }
+}
+
+/// Returns the end of the last of a day ticket's days, which also ends its resale. `None` if that sets no limit.
+pub fn resale_days_end_ms(days: &[DaySpan], version: Version) -> Option<u64> {
+    days.last().filter(|_| Feature::DayResales.enabled(version))?.ends_ms
 }
 
 fn sale_ends_ms(ticket: &Ticket) -> u64 {

@@ -18,7 +18,7 @@ use crate::seat::SeatView;
 #[schema(as = Receipt)]
 #[serde(rename_all = "camelCase")]
 pub struct ReceiptView {
-    #[serde(deserialize_with = "crate::unknown::as_default")]
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub kind: ReceiptKind,
     /// `A`, and later letters after each restore from a backup.
     pub series: String,
@@ -35,18 +35,17 @@ pub struct ReceiptView {
     pub seller_id: UserId,
     /// The seller as of that day. Absent once they have erased their account.
     pub seller: Option<IssuerView>,
-    #[serde(deserialize_with = "crate::unknown::as_default")]
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub method: MethodView,
     /// `true` if the document calls the method `card` "Online", as those from cluster version 10 on do.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub online: bool,
     /// Present and true if the method `external` was a bank transfer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub by_bank_transfer: bool,
     /// The cause of a credit note. A receipt has `reversal` if it cancels a credit note whose money came back.
-    #[serde(default, deserialize_with = "crate::unknown::as_some_default")]
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub cause: Option<CauseView>,
     /// The label of the sale's receipt, in all later documents of its order and seller.
     pub corrects: Option<String>,
@@ -57,7 +56,6 @@ pub struct ReceiptView {
     pub customer: Option<String>,
     /// The answers in `customer`, with their labels. Absent for a name, and if it was given before cluster version 11.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub customer_lines: Vec<CustomerLineView>,
     /// The latest correction of the customer.
     pub correction: Option<CorrectionView>,
@@ -78,10 +76,9 @@ pub struct ReceiptView {
     pub lines: Vec<BookingLineView>,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ReceiptKind {
-    #[default]
     Receipt,
     CreditNote,
 }
@@ -133,7 +130,7 @@ pub struct RateView {
 
 /// Only `card` passes through the payment provider. `free` is a buyer's own order that cost nothing, and `manual` a
 /// refund of a card payment that was paid in another way. `external` is the organiser's own payment provider.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BookingMethod)]
 #[serde(rename_all = "snake_case")]
 pub enum MethodView {
@@ -146,7 +143,6 @@ pub enum MethodView {
     Manual,
     External,
     /// A method that only a newer node knows.
-    #[default]
     #[serde(skip)]
     Unknown,
 }

@@ -46,7 +46,6 @@ pub struct DaysView {
     pub days: Option<Vec<u32>>,
     /// The dates and times of those days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub day_times: Vec<DayView>,
 }
 

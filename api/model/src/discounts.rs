@@ -58,5 +58,6 @@ pub struct ShowDiscountView {
     /// The number of tickets that the code's limit still allows. The dearest of an order get the discount.
     pub left: Option<u32>,
     /// Absent while the code can be used.
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub closed: Option<PriceClosed>,
 }

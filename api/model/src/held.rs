@@ -5,13 +5,17 @@ use std::borrow::Cow;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::shapes::{CurrencyCode, EntityId};
 use holdfast_events::wire::time::Rfc3339;
-use holdfast_ledger::id::{OrderId, TicketId, TransferId};
+use holdfast_ledger::id::{Id, OrderId, TicketId, TransferId};
 use holdfast_ledger::money::Currency;
+use holdfast_ledger::outcome::Obstacle;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::display;
 use crate::line_category::LineCategory;
 use crate::seat::SeatView;
+use crate::times::VenueTime;
+use crate::transfers::OfferedTicket;
 
 /// What the holder can do with a ticket at the door.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -92,4 +96,50 @@ pub struct HeldView<'a> {
     pub cannot_resell: Option<Cow<'static, str>>,
     /// The maximum resale price: the price paid, less refunds.
     pub resale_price_max: Option<Price>,
+}
+
+impl<'a> HeldView<'a> {
+    /// Returns the name of the show, or else the title.
+    pub fn name(&self) -> &str {
+        self.seat.event_name.as_deref().unwrap_or(&self.title)
+    }
+
+    /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
+    pub fn kind(&self) -> String {
+        let place = [&self.seat.section, &self.seat.row, &self.seat.seat].map(Option::as_deref);
+        let kind = match &self.category.category_name {
+            Some(name) => display::category_kind(name, self.category.price_name.as_deref(), self.name(), place),
+            None => display::ticket_kind(&self.title, self.name(), place).into(),
+        };
+        display::kind_with_days(&kind, "", self.seat.admits.is_add_on())
+    }
+
+    /// Returns the id in the URL of the page that shows it: its show, or else its order.
+    pub fn key(&self) -> Id {
+        self.seat.show_id.map_or(self.order_id.0, |show| show.0)
+    }
+
+    pub fn page(&self) -> String {
+        format!("/my/tickets/{}", self.key())
+    }
+
+    /// Returns whether `id` is the ticket's own, that of its order or that of its show.
+    pub fn is_named_by(&self, id: &str) -> bool {
+        id.parse().is_ok_and(|id| [self.key(), self.order_id.0, self.ticket_id.0].contains(&id))
+    }
+
+    /// Returns when it was used, in the venue's time zone.
+    pub fn admitted(&self) -> Option<VenueTime> {
+        Some(self.seat.at_venue(self.admitted_at.as_ref()?))
+    }
+
+    /// Returns whether to link to the resale. A capture takes moments, so the link is there right after the purchase.
+    pub fn offers_resale(&self) -> bool {
+        self.cannot_resell.as_deref().is_none_or(|code| code == Obstacle::NotCaptured.code())
+    }
+
+    /// Returns the ticket as a transfer names it.
+    pub fn named(&self) -> OfferedTicket<'a> {
+        OfferedTicket { ticket_id: self.ticket_id, title: self.title.clone(), seat: self.seat.clone() }
+    }
 }

@@ -8,6 +8,9 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::amounts::of_minor;
+use crate::counts::{Count, Grouped, people};
+
 /// A sum of money.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = DryRunSum)]
@@ -114,4 +117,81 @@ pub struct JobsView {
     /// All jobs, newest first.
     pub jobs: Vec<JobView>,
     pub refunds: Vec<SumsView>,
+}
+
+impl JobView {
+    pub fn title(&self) -> &'static str {
+        match self.kind {
+            KindView::Cancellation => "Cancellation",
+            KindView::Move => "Move",
+            KindView::Message => "Message to buyers",
+            KindView::Reminder => "Reminder",
+        }
+    }
+
+    pub fn is_running(&self) -> bool {
+        self.status == StatusView::Running
+    }
+
+    /// Returns the class and the text of its tag.
+    pub fn tag(&self) -> (&'static str, &'static str) {
+        match self.status {
+            StatusView::Running => ("wait", "In progress"),
+            StatusView::Done => ("good", "Done"),
+            StatusView::Superseded => ("off", "Replaced by a later change"),
+        }
+    }
+
+    pub fn summary(&self) -> String {
+        match self.status {
+            StatusView::Running if self.notices == 0 => {
+                format!("{} of {} tickets", self.tickets_done.grouped(), self.tickets.grouped())
+            }
+            StatusView::Running => {
+                format!("{} of {}", self.notices.grouped(), people(self.people.grouped()))
+            }
+            _ if self.notices == 0 => "No emails".into(),
+            _ => format!("Concerns {}", people(self.notices.grouped())),
+        }
+    }
+}
+
+impl SumsView {
+    /// Returns the label, the amount and the number of refunds of each status.
+    pub fn stats(&self) -> [(&'static str, String, Count); 4] {
+        [
+            ("Refunded", &self.done),
+            ("Still to send", &self.owed),
+            ("At the bank", &self.pending),
+            ("Failed", &self.failed),
+        ]
+        .map(|(label, sum)| (label, of_minor(sum.amount_minor, self.currency), sum.refunds.grouped()))
+    }
+
+    pub fn all(&self) -> u64 {
+        [&self.owed, &self.pending, &self.done, &self.failed].iter().map(|sum| sum.refunds).sum()
+    }
+}
+
+impl JobsView {
+    /// Returns whether the figures will change within moments. Refunds that are pending at the provider may take days,
+    /// so they do not count.
+    pub fn is_changing(&self) -> bool {
+        self.jobs.iter().any(JobView::is_running) || self.refunds.iter().any(|sums| sums.owed.refunds > 0)
+    }
+
+    pub fn has_failures(&self) -> bool {
+        self.refunds.iter().any(|sums| sums.failed.refunds > 0)
+    }
+}
+
+impl DryRun {
+    /// `$90.00`, or `€20.00 and $90.00`; empty if no money is concerned.
+    pub fn sum(&self) -> String {
+        self.amounts.iter().map(|sum| of_minor(sum.amount_minor, sum.currency)).collect::<Vec<_>>().join(" and ")
+    }
+
+    pub fn readers(&self) -> String {
+        people(self.people.grouped())
+    }
 }

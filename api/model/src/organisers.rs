@@ -33,7 +33,7 @@ pub struct ProfileView {
 
 /// The seller of an organised show's tickets, from the organiser's profile.
 #[serde_with::skip_serializing_none]
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ShowSeller)]
 #[serde(rename_all = "camelCase")]
 pub struct SellerView {

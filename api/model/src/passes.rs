@@ -56,7 +56,6 @@ pub struct PassView<'a> {
     pub holder_name: Option<Cow<'a, str>>,
     /// `true` if a required question about the ticket has no answer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub lacks_answers: bool,
     /// The string that is verified at the door.
     pub code: String,

@@ -7,11 +7,13 @@ use holdfast_events::wire::shapes::{CurrencyCode, EntityId};
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_events::wire::{Price, types};
+use holdfast_ledger::entities::WON_AFTER_ALL;
 use holdfast_ledger::id::{OrderId, PaymentId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::amounts::money;
 use crate::statuses;
 
 /// A payment. The card token is never included.
@@ -43,7 +45,6 @@ pub struct PaymentView<'a> {
     pub failure: Option<Cow<'a, str>>,
     /// `true` while the payment is being cancelled: its payer has given it up, or it cannot complete its order.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub cancelling: bool,
     /// The amount refunded so far.
     pub refunded: Option<Price>,
@@ -65,6 +66,7 @@ pub struct NextAction<'a> {
 }
 
 /// A payment, with what an operator has to know to act on it.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = OpenPayment)]
 #[serde(rename_all = "camelCase")]
@@ -78,51 +80,40 @@ pub struct OpenPaymentView<'a> {
     #[schema(value_type = String)]
     pub status: PaymentStatus,
     /// The next step: `authorize`, `capture`, `void` or `refund`.
+    #[serialize_always]
     #[schema(value_type = Option<String>)]
     pub next: Option<PaymentStep>,
     pub amount: Price,
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     pub attempt: u32,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub intent_id: Option<Cow<'a, str>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<Cow<'a, str>>,
     /// The state of a requested refund that is not complete: `pending` or `failed`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub refund: Option<RefundStatus>,
     /// The provider's error code, if the refund failed.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub refund_failure: Option<Cow<'a, str>>,
     /// The sum of the failed refunds, which the buyer is still owed. Absent if there are none, or if the ledger does not
     /// know the amount of a refund that failed before cluster version 7.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub failed_amount: Option<Price>,
     /// What the buyer has got beyond the price, until an operator settles it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub overpaid_amount: Option<Price>,
     /// The sum of the open disputes.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub disputed_amount: Option<Price>,
     /// The sum of the refunds that wait for the shop's balance at the provider.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub held_amount: Option<Price>,
     /// The sum of the refunds that the provider has paid a second time, until an operator settles it like an
     /// overpayment.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub repeated_amount: Option<Price>,
     /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
     /// Present from the first refund or dispute on.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     pub journal: Option<Journal>,
     /// `opened`, `won` or `lost`, from the seller's point of view.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub dispute: Option<DisputeStatus>,
     /// The error on our side that blocks the service's requests to the provider.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub fault: Option<Cow<'a, str>>,
     /// Seconds since its last change, by ledger time.
     pub open_for_seconds: u64,
@@ -142,4 +133,59 @@ pub struct PaymentMethodsView {
 /// Returns a failure without the provider's message, which is for operators.
 pub fn failure_code(failure: &str) -> &str {
     failure.split_once(": ").map_or(failure, |(code, _)| code)
+}
+
+impl OpenPaymentView<'_> {
+    pub fn amount(&self) -> String {
+        money(self.amount, self.currency)
+    }
+
+    pub fn open_for(&self) -> String {
+        crate::times::duration(self.open_for_seconds)
+    }
+
+    pub fn has_failed_refund(&self) -> bool {
+        self.refund == Some(RefundStatus::Failed)
+    }
+
+    /// Returns whether a dispute is open.
+    pub fn is_disputed(&self) -> bool {
+        self.dispute == Some(DisputeStatus::Opened) || self.disputed_amount.is_some()
+    }
+
+    /// Returns whether the seller has the money, so that it can be refunded.
+    pub fn is_refundable(&self) -> bool {
+        let is_disputed = match self.dispute {
+            Some(DisputeStatus::Opened | DisputeStatus::Lost) => true,
+            Some(DisputeStatus::Won) | None => false,
+        };
+        self.status == PaymentStatus::Captured && self.next.is_none() && !is_disputed
+    }
+
+    /// Returns the label of the refund button.
+    pub fn refund_label(&self) -> &'static str {
+        if self.has_failed_refund() && self.refund_failure.as_deref() != Some(WON_AFTER_ALL) {
+            "Refund again"
+        } else {
+            "Refund"
+        }
+    }
+
+    /// Returns the state in words, as far as the order does not show it.
+    pub fn label(&self) -> &'static str {
+        match (self.status, self.next) {
+            (_, Some(PaymentStep::Refund)) => "The refund is on its way",
+            (_, Some(PaymentStep::Void)) => "The authorisation is being voided",
+            (PaymentStatus::Requested, _) => "Authorisation pending",
+            (PaymentStatus::Authorized, None) if self.refund.is_some() => "Arrived too late, and being refunded",
+            (PaymentStatus::Authorized, _) => "Authorised, not captured yet",
+            (PaymentStatus::Captured, _) if self.dispute == Some(DisputeStatus::Lost) => "Returned by the buyer's bank",
+            (PaymentStatus::Captured, _) => "Paid",
+            (PaymentStatus::CaptureFailed, _) => "Held by the bank, not paid",
+            (PaymentStatus::Declined, _) => "Declined",
+            (PaymentStatus::Refunded, _) => "Refunded",
+            (PaymentStatus::Voided, _) if self.has_failed_refund() => "Arrived too late, and not refunded",
+            (PaymentStatus::Voided, _) => "Nothing was charged",
+        }
+    }
 }

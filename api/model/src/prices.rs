@@ -10,7 +10,7 @@ use utoipa::ToSchema;
 
 /// A price other than the standard one, such as "Reduced" or "Early bird".
 #[serde_with::skip_serializing_none]
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = NamedPrice)]
 #[serde(rename_all = "camelCase")]
 pub struct NamedPriceView<'a> {
@@ -37,6 +37,7 @@ pub struct NamedPriceView<'a> {
     /// Only the organiser's staff see the code.
     pub code: Option<Cow<'a, str>>,
     /// Absent while the caller, as a buyer, can lock it.
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub closed: Option<PriceClosed>,
 }
 
@@ -75,5 +76,26 @@ impl From<Unavailable> for PriceClosed {
             Unavailable::Ended => PriceClosed::Ended,
             Unavailable::Limit { .. } => PriceClosed::Limit,
         }
+    }
+}
+
+impl NamedPriceView<'_> {
+    /// Returns whether tickets get it without naming it, when its turn has come.
+    pub fn is_step(&self) -> bool {
+        self.automatic == Some(true)
+    }
+
+    pub fn needs_code(&self) -> bool {
+        self.needs_code == Some(true)
+    }
+
+    /// Returns whether it has a period, a limit or a code.
+    pub fn has_rules(&self) -> bool {
+        self.from.is_some() || self.until.is_some() || self.limit.is_some() || self.needs_code()
+    }
+
+    /// Returns whether only a buyer who chooses it gets it. A price without a rule that could end it is always one.
+    pub fn is_concession(&self) -> bool {
+        self.by_name_only == Some(true) || !self.has_rules()
     }
 }

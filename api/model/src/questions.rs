@@ -38,7 +38,9 @@ pub struct QuestionView {
     pub id: String,
     /// It may have links in Markdown. Empty for a name that is asked in the reader's language.
     pub label: String,
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub kind: KindName,
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub per: ScopeName,
     pub required: bool,
     /// Those of a choice.
@@ -49,7 +51,6 @@ pub struct QuestionView {
     pub at_door: bool,
     /// `true` if receipts print the answer as their customer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub on_receipt: bool,
 }
 
@@ -84,22 +85,21 @@ impl AnswerValue {
 }
 
 /// A question that an order asks, with its answer.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = Answer)]
 #[serde(rename_all = "camelCase")]
 pub struct AnswerView {
     pub question_id: String,
     /// Absent for a question of the whole order, like `ticket`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub ticket_id: Option<TicketId>,
     /// `null` without an answer.
+    #[serialize_always]
     pub value: Option<AnswerValue>,
     /// Absent for the buyer's name.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub answered_at: Option<Rfc3339>,
     /// The label that a tick had when it was given.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub wording: Option<String>,
     /// `true` if the caller can no longer change it, apart from taking back an optional tick.
     pub closed: bool,
@@ -107,7 +107,6 @@ pub struct AnswerView {
     pub is_buyer_name: bool,
     /// Before the sale, it is `required` only if it was at the lock too.
     pub question: QuestionView,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub ticket: Option<AnsweredTicket>,
 }
 

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use holdfast_events::order_number::order_number;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::{RefundChannel, RefundHold, RefundReason, RefundState};
 use holdfast_events::wire::shapes::{CurrencyCode, EntityId};
@@ -11,6 +12,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::amounts::of_minor;
 use crate::line_category::LineCategory;
 use crate::seat::SeatView;
 
@@ -25,15 +27,18 @@ pub struct RefundView {
     pub version: u64,
     /// `owed`, `requested` (from the payments service), `pending` (at the payment provider), `done` or `failed`.
     #[schema(value_type = String)]
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub status: RefundState,
     /// With `operator`, `request`, `cancellation` and `move` the tickets are returned too; with `resale`, `amount` and
     /// `provider` they are not.
     #[schema(value_type = String)]
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub reason: RefundReason,
     /// How the money travels, unless the ledger requests it: `provider` (a refund made there), `dispute`, `manual`
     /// (paid in another way), or `box_office` (owed until the organiser's staff have repaid it).
     #[serde(default, skip_serializing_if = "RefundChannel::is_ledger")]
     #[schema(value_type = Option<String>)]
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub channel: RefundChannel,
     /// It decreases if the buyer is repaid in another way first.
     pub amount: Price,
@@ -44,6 +49,7 @@ pub struct RefundView {
     /// `dispute` while the provider rejects it because of one, and `balance` while the shop's balance there is too low.
     /// `cover` while its seller's balance is too low, and no operator has approved it.
     #[schema(value_type = Option<String>)]
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub waits_for: Option<RefundHold>,
     /// Present if it was withdrawn. It is then done, with an amount of 0.
     pub withdrawn: Option<WithdrawalView>,
@@ -206,4 +212,22 @@ pub struct RequestedView<'a> {
     pub seat: SeatView<'a>,
     #[serde(flatten)]
     pub category: LineCategory,
+}
+
+impl OwedRefund {
+    pub fn amount(&self) -> String {
+        of_minor(self.refund.amount_minor, self.currency)
+    }
+}
+
+impl RequestView<'_> {
+    pub fn number(&self) -> String {
+        order_number(&self.order_id.to_string())
+    }
+
+    /// Returns the unused seats that can go on sale again, each as `SHOW:TICKET`.
+    pub fn seats(&self) -> Vec<String> {
+        let seats = self.tickets.iter().filter(|line| line.relistable && line.admitted_at.is_none());
+        seats.filter_map(|line| Some(format!("{}:{}", line.seat.show_id?, line.id))).collect()
+    }
 }

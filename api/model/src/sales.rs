@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use holdfast_events::order_number::order_number;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::shapes::{CurrencyCode, EntityId};
@@ -13,6 +14,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::amounts::money;
 use crate::line_category::LineCategory;
 use crate::seat::SeatView;
 use crate::statuses;
@@ -89,11 +91,10 @@ pub struct RefundView {
 /// `not_captured`: the money never arrived. `reversal`: a refund failed, or a lost dispute was won after all.
 /// `resale`: the buyer has resold the ticket, and the new sale brings the same amount. `overpayment`, only in bookings:
 /// money beyond the price.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = RefundCause)]
 #[serde(rename_all = "snake_case")]
 pub enum CauseView {
-    #[default]
     Refund,
     Chargeback,
     NotCaptured,
@@ -103,3 +104,73 @@ pub enum CauseView {
 }
 
 holdfast_events::same_variants!(RefundCause => CauseView: Refund, Chargeback, NotCaptured, Reversal, Resale, Overpayment);
+
+impl SaleView<'_> {
+    pub fn price(&self) -> String {
+        money(self.price, self.currency)
+    }
+
+    /// Returns the sum that the buyer got back, if any.
+    pub fn refunded(&self) -> Option<String> {
+        let refunded = self.ticket_refunded.as_ref()?;
+        (self.minor(refunded) > 0).then(|| money(*refunded, self.currency))
+    }
+
+    pub fn order_number(&self) -> String {
+        order_number(&self.order_id.to_string())
+    }
+
+    /// Returns the page of its order in an organised show, or else that of its ticket.
+    pub fn page(&self) -> String {
+        match self.seat.show_id.filter(|_| self.organised) {
+            Some(show) => format!("/sell/shows/{show}/orders/{}", self.order_id),
+            None => format!("/tickets/{}", self.ticket_id),
+        }
+    }
+
+    pub fn minor(&self, amount: &Price) -> u64 {
+        amount.minor(self.currency).unwrap_or_default()
+    }
+
+    /// Returns the state in one word.
+    pub fn state(&self) -> &'static str {
+        match self.order_status {
+            _ if self.has_failed_refund() => "refund failed",
+            _ if self.is_resold() => "resold",
+            OrderStatus::Complete if self.is_refunded() => "refunded",
+            OrderStatus::Complete if self.refunded().is_some() => "partly refunded",
+            OrderStatus::Complete => "sold",
+            OrderStatus::Refunded => "refunded",
+            OrderStatus::Created | OrderStatus::AwaitingPayment | OrderStatus::Cancelled => "not paid",
+        }
+    }
+
+    pub fn is_refunded(&self) -> bool {
+        self.is_free() || self.charged_back
+    }
+
+    pub fn has_failed_refund(&self) -> bool {
+        self.open_refund == Some(RefundState::Failed)
+    }
+
+    /// Returns whether the buyer has resold the ticket, and was refunded for it.
+    pub fn is_resold(&self) -> bool {
+        self.refunds.iter().any(|refund| refund.cause == CauseView::Resale)
+    }
+
+    /// Returns whether the seller can put the ticket on sale again. A dispute that was lost before cluster version 4
+    /// has not freed it.
+    pub fn is_free(&self) -> bool {
+        self.order_status == OrderStatus::Refunded || self.returned
+    }
+
+    /// Returns whether it has ended because its money never arrived.
+    pub fn is_unpaid(&self) -> bool {
+        self.refunds.iter().any(|refund| refund.cause == CauseView::NotCaptured)
+    }
+
+    /// Returns whether the authorisation was cancelled before the capture.
+    pub fn has_lapsed(&self) -> bool {
+        self.order_status == OrderStatus::Cancelled
+    }
+}

@@ -38,7 +38,7 @@ pub struct SeatView<'a> {
     /// The IANA name of the venue's time zone.
     pub time_zone: Option<Cow<'a, str>>,
     /// Absent for a ticket of an organised show.
-    #[serde(default, deserialize_with = "crate::unknown::as_some_default")]
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub delivery: Option<DeliveryName>,
 }
 

@@ -1,10 +1,17 @@
 //! The drawing of a venue, apart from its seats.
 
+use std::borrow::Cow;
+
+use holdfast_events::wire::shapes::EntityId;
 use holdfast_intake::plan::layout::Layout;
 use holdfast_intake::plan::{Front, Segment, outlines};
 use holdfast_ledger::entities::Point;
+use holdfast_ledger::entities::SegmentSeats;
+use holdfast_ledger::id::{CategoryId, TicketId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
+
+use crate::labels::seats_label;
 
 /// A point of a plan, from its top left corner. Adjacent seats are about 100 apart, and the front is at the top.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
@@ -71,5 +78,37 @@ impl MapView {
             outlines: outlines(segments).into_iter().map(view).collect(),
             surrounds_front: Front::of_rows(segments) == Some(Front::Middle),
         }
+    }
+}
+
+/// Free seats in one row and category.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SeatOffer<'a> {
+    #[schema(value_type = EntityId)]
+    pub category_id: CategoryId,
+    pub section: Cow<'a, str>,
+    pub row: Cow<'a, str>,
+    /// The labels, in physical order.
+    pub seats: Vec<Cow<'a, str>>,
+    #[schema(value_type = Vec<EntityId>)]
+    pub ticket_ids: Vec<TicketId>,
+}
+
+impl<'a> SeatOffer<'a> {
+    pub fn new((category_id, best): &'a (CategoryId, SegmentSeats)) -> SeatOffer<'a> {
+        let (seats, ticket_ids) = best.seats.iter().map(|(label, ticket)| (Cow::from(label), *ticket)).unzip();
+        SeatOffer {
+            category_id: *category_id,
+            section: Cow::from(&best.section),
+            row: Cow::from(&best.row),
+            seats,
+            ticket_ids,
+        }
+    }
+
+    /// Names its seats, in a section of this name.
+    pub fn label(&self, section: &str) -> String {
+        seats_label(section, &self.row, &self.seats.iter().map(AsRef::as_ref).collect::<Vec<_>>())
     }
 }

@@ -5,16 +5,18 @@ use std::borrow::Cow;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::shapes::{CurrencyCode, EntityId};
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::SummaryLine;
+use holdfast_ledger::entities::{ConsumerId, Progress, SummaryLine};
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::organisers::RoleName;
 use crate::seat::SeatView;
 use crate::seen_ticket::SeenTicket;
 
 /// The email address of a user.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Contact)]
 #[serde(rename_all = "camelCase")]
@@ -22,6 +24,7 @@ pub struct ContactView {
     #[schema(value_type = EntityId)]
     pub id: UserId,
     /// `null` for an erased account.
+    #[serialize_always]
     pub email: Option<String>,
     #[serde(default)]
     #[schema(required = true)]
@@ -33,17 +36,13 @@ pub struct ContactView {
     #[schema(required = true)]
     pub approved: bool,
     /// The URL that opens the orders which the email is about. Present for a guest who has given an address.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub guest_link: Option<String>,
     /// `true`: for an hour, that link proves the address and opens all its orders.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub guest_link_proves: bool,
     /// The language that the user has used last.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
     /// Present if the user gets one summary a day of the sales after this time, in place of an email for each.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub sales_summary_since: Option<Rfc3339>,
 }
 
@@ -157,4 +156,72 @@ pub struct UnsubscribeLink {
 pub struct EventLineage {
     /// `null` if the ledger has stored no event from that number on.
     pub lineage: Option<u16>,
+}
+
+/// The data for the email with an invitation, or with the link that confirms a contact address.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct OrganiserLink {
+    pub email: String,
+    pub url: String,
+    pub organiser_name: String,
+    /// Present in an invitation.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "crate::unknown::option")]
+    pub role: Option<RoleName>,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ConsumersProgress)]
+pub struct ProgressView {
+    /// With the lineage, it begins the id of each event that the progress is about.
+    pub cluster: String,
+    pub lineage: u16,
+    #[schema(value_type = Vec<Vec<serde_json::Value>>)]
+    pub consumers: Vec<(ConsumerId, Progress)>,
+    /// The progress from before a restore, of consumers that have not reported since. Their next report replaces it.
+    #[schema(value_type = Vec<Vec<serde_json::Value>>)]
+    // `None` from a node of 0.7.0, which cannot tell.
+    pub earlier: Option<Vec<(ConsumerId, Progress)>>,
+}
+
+/// Something that is wrong with the shop.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ShopProblem)]
+#[serde(rename_all = "camelCase")]
+pub struct ProblemView {
+    /// The node that has it, or has found it.
+    pub node_id: u64,
+    /// As in the metric `holdfast_problems`. Later releases may add kinds.
+    pub kind: String,
+    /// What buyers notice, and what to do.
+    pub message: String,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct ProblemsToEmail {
+    pub problems: Vec<ProblemView>,
+    /// The email addresses of the operators who may act.
+    pub recipients: Vec<String>,
+}
+
+/// A URL that events are delivered to, with the secret that signs them.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ServiceWebhook {
+    #[schema(value_type = EntityId)]
+    pub id: String,
+    pub url: String,
+    pub secret: String,
+    /// All secrets that sign a delivery, the current one first. For a day after a rotation there are two.
+    pub secrets: Vec<String>,
+    /// The organiser to whose own sales the events have to be limited.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub organiser_id: Option<UserId>,
+    /// Nothing is delivered until the webhook is enabled again, or its organiser's ban ends.
+    pub disabled: bool,
+    /// The event types to deliver. Empty means all.
+    pub event_types: Vec<Cow<'static, str>>,
+    pub created_at: Rfc3339,
+    pub updated_at: Rfc3339,
 }

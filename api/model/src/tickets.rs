@@ -13,8 +13,10 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::days::DayView;
+use crate::days::{DayView, DaysView};
 use crate::payouts::DeliveryName;
+use crate::seat::SeatView;
+use crate::seen_ticket::SeenTicket;
 use crate::statuses;
 
 /// A ticket.
@@ -34,6 +36,7 @@ pub struct TicketView<'a> {
     pub order_id: Option<OrderId>,
     /// `available`, `locked`, `offered` to the next in line, `sold` or `withdrawn`.
     #[schema(value_type = statuses::TicketStatus)]
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub status: TicketStatus,
     /// Buyers in the line for it.
     pub line_length: u32,
@@ -74,7 +77,6 @@ pub struct TicketView<'a> {
     pub days: Option<Vec<u32>>,
     /// The dates and times of those days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub day_times: Vec<DayView>,
     /// The IANA name of the venue's time zone.
     pub time_zone: Option<Cow<'a, str>>,
@@ -86,6 +88,7 @@ pub struct TicketView<'a> {
     pub refunded: Option<bool>,
     pub created_at: Rfc3339,
     /// Absent for a ticket of an organised show.
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub delivery: Option<DeliveryName>,
 }
 
@@ -107,6 +110,26 @@ pub struct ChangeView {
 #[derive(Serialize, Deserialize, ToSchema)]
 pub struct Watching {
     pub watching: bool,
+}
+
+impl<'a> TicketView<'a> {
+    /// Returns its title and its seat.
+    pub fn details(&self) -> SeenTicket<'a> {
+        let seat = SeatView {
+            show_id: self.show_id,
+            event_name: self.event_name.clone(),
+            venue: self.venue.clone(),
+            section: self.section.clone(),
+            row: self.row.clone(),
+            seat: self.seat.clone(),
+            starts_at: self.starts_at,
+            lasts_until: None,
+            admits: DaysView { days: self.days.clone(), day_times: self.day_times.clone() },
+            time_zone: self.time_zone.clone(),
+            delivery: self.delivery,
+        };
+        SeenTicket { title: self.title.clone(), seat }
+    }
 }
 
 impl ChangeView {

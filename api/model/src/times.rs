@@ -90,3 +90,12 @@ pub fn countdown(seconds: u64) -> String {
         (hours, ..) => t!("count-days", count = hours / 24),
     }
 }
+
+/// Formats a duration in words: `45 seconds`, `2 minutes`, `3 hours`.
+pub fn duration(seconds: u64) -> String {
+    match seconds {
+        0..=90 => t!("count-seconds", count = seconds),
+        91..=5_400 => t!("count-minutes", count = seconds.div_ceil(60)),
+        _ => t!("count-hours", count = seconds.div_ceil(3_600)),
+    }
+}

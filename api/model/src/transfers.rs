@@ -8,7 +8,10 @@ use holdfast_ledger::id::{TicketId, TransferId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::days::days_label;
+use crate::display::kind_with_days;
 use crate::seat::SeatView;
+use crate::times::VenueTime;
 
 /// The status of a transfer. Only `offered` changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -64,4 +67,45 @@ pub struct TransferView<'a> {
     /// In the response to an offer with `email`: no email is sent, because the sender has used today's invitations.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub email_withheld: bool,
+}
+
+impl OfferedTicket<'_> {
+    pub fn event(&self) -> &str {
+        self.seat.event_name.as_deref().unwrap_or(&self.title)
+    }
+
+    /// Returns the seat, or the title of a ticket without one, with its days.
+    pub fn place(&self) -> String {
+        let (place, admits) = (self.seat.place(), &self.seat.admits);
+        let name = if place.is_empty() { &*self.title } else { &place };
+        kind_with_days(name, &days_label(&admits.day_times), admits.is_add_on())
+    }
+
+    /// Returns whether both are for one event, which a list then names once.
+    pub fn shares_event(&self, other: &OfferedTicket) -> bool {
+        (self.event(), &self.seat.starts_at, &self.seat.venue)
+            == (other.event(), &other.seat.starts_at, &other.seat.venue)
+    }
+
+    /// Returns the page that shows the ticket to its holder.
+    pub fn page(&self) -> String {
+        format!("/my/tickets/{}", self.ticket_id)
+    }
+}
+
+impl<'a> TransferView<'a> {
+    /// Returns the expiry in the time zone of the first ticket's venue.
+    pub fn expires(&self) -> VenueTime {
+        self.tickets.first().map(|first| first.seat.clone()).unwrap_or_default().at_venue(&self.expires_at)
+    }
+
+    /// Returns the page that shows its tickets to their holder.
+    pub fn tickets_page(&self) -> String {
+        self.tickets.first().map_or("/my/tickets".into(), OfferedTicket::page)
+    }
+
+    /// Returns the tickets in runs of one event.
+    pub fn events(&self) -> Vec<&[OfferedTicket<'a>]> {
+        self.tickets.chunk_by(OfferedTicket::shares_event).collect()
+    }
 }

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use holdfast_events::wire::shapes::EntityId;
 use holdfast_events::wire::time::Rfc3339;
+use holdfast_language::t;
 use holdfast_ledger::entities::ApiVersion;
 use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
@@ -87,4 +88,26 @@ pub struct ChoicesView {
 pub struct GuestOrdersView {
     /// Whether guests have ordered or received tickets with the account's address. Always `false` unless it is verified.
     pub found: bool,
+}
+
+impl KeyView<'_> {
+    pub fn is_pinned(&self) -> bool {
+        self.api_version == Some(VersionName::V0_3)
+    }
+
+    /// Describes what the key allows.
+    pub fn allows(&self) -> String {
+        let has = |scope: &str| self.scopes.iter().any(|own| own == scope);
+        let words = scopes().into_iter().filter(|(scope, _)| has(scope)).map(|(_, words)| words);
+        words.collect::<Vec<_>>().join(" · ")
+    }
+}
+
+/// The scopes of an API key, and what each allows.
+pub fn scopes() -> [(&'static str, &'static str); 3] {
+    [
+        ("read", t!("account-see-tickets-orders-sales")),
+        ("sell", t!("account-put-tickets-on-sale")),
+        ("buy", t!("account-order-tickets-pay-them")),
+    ]
 }

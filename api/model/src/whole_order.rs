@@ -23,7 +23,6 @@ pub struct OrderEmail {
     pub withheld: bool,
     /// `true`: the caller has the order only by its emailed link, and cannot change the address.
     #[serde(default, rename = "byLink", skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub by_link: bool,
 }
 
@@ -40,12 +39,10 @@ pub struct WholeOrder<'a> {
     pub payment: Option<PaymentView<'a>>,
     /// Its payments whose money has bought nothing and goes back. `payment` can be one of them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub late_payments: Vec<PaymentView<'a>>,
     /// `true` if it is not sold, and a bank is still processing a payment for it that a restore has lost. That money
     /// completes the order if it still can, and goes back otherwise.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub awaits_lost_payment: bool,
     /// The tickets of a complete order that the caller still holds, without signatures.
     pub tickets: Vec<HeldView<'a>>,
@@ -63,11 +60,9 @@ pub struct WholeOrder<'a> {
     pub card_amount: u64,
     /// The questions that it asks its buyer, with their answers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub answers: Vec<AnswerView>,
     /// `true` if one of its prices includes a tax.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub includes_tax: bool,
     /// While it is unpaid: one of the buyer's last orders that has expired, and that its open payment may still complete.
     /// Absent if no lock of theirs has expired since their last purchase.

@@ -1,6 +1,7 @@
 //! The cluster, its members and the statistics of its ledger.
 
 use holdfast_events::wire::time::Rfc3339;
+use holdfast_model::services::ProblemView;
 use holdfast_raft::node::Problem;
 use holdfast_raft::spares::Spare;
 use serde::{Deserialize, Serialize};
@@ -42,26 +43,10 @@ pub struct MemberView {
     pub lag_entries: Option<u64>,
 }
 
-/// Something that is wrong with the shop.
-#[derive(Serialize, Deserialize, ToSchema)]
-#[schema(as = ShopProblem)]
-#[serde(rename_all = "camelCase")]
-pub struct ProblemView {
-    /// The node that has it, or has found it.
-    pub node_id: u64,
-    /// As in the metric `holdfast_problems`. Later releases may add kinds.
-    pub kind: String,
-    /// What buyers notice, and what to do.
-    pub message: String,
-}
-
-impl From<Problem> for ProblemView {
-    fn from(Problem { node_id, kind, message }: Problem) -> ProblemView {
-        // A message in lower case continues the name of its node.
-        let message =
-            if message.starts_with(char::is_lowercase) { format!("Node {node_id}: {message}.") } else { message };
-        ProblemView { node_id, kind: kind.name().into(), message }
-    }
+pub(crate) fn problem_view(Problem { node_id, kind, message }: Problem) -> ProblemView {
+    // A message in lower case continues the name of its node.
+    let message = if message.starts_with(char::is_lowercase) { format!("Node {node_id}: {message}.") } else { message };
+    ProblemView { node_id, kind: kind.name().into(), message }
 }
 
 /// Whether a part of the shop survives a failure.

@@ -7,12 +7,13 @@ use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::state::Meta;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::services::ProblemView;
 use holdfast_raft::node::{Consistency, Progress, Status};
 use holdfast_raft::types::NodeRecord;
 use http::StatusCode;
 
 use crate::app::{App, Ledger};
-use crate::cluster_views::members::{ClusterView, LedgerView, MemberView, ProblemView, SpareView};
+use crate::cluster_views::members::{ClusterView, LedgerView, MemberView, SpareView, problem_view};
 use crate::extract::roles::OperatorReader;
 use crate::routes::live::{self, Frame, Reader, ResumeQuery, Watched};
 use crate::wire::error::ApiError;
@@ -95,7 +96,7 @@ pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response,
     responses((status = 200, description = "All current problems", body = Vec<ProblemView>))
 )]
 pub async fn problems(State(app): State<App>, _: OperatorReader) -> Response {
-    let problems: Vec<ProblemView> = app.problems().await.into_iter().map(Into::into).collect();
+    let problems: Vec<ProblemView> = app.problems().await.into_iter().map(problem_view).collect();
     json(StatusCode::OK, &problems, app.node.status().applied_index)
 }
 

@@ -14,7 +14,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, request};
+use crate::wire::fields::{self, FieldErrors, Raw, changed, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
@@ -48,8 +48,6 @@ request! {
         days_ahead_max: Change<u32>,
     }
 }
-
-impl Members for ChangeBody<'_> {}
 
 fn read_methods(raw: Raw<'_>) -> Result<Vec<PaymentMethod>, String> {
     let names: Vec<_> = PaymentMethod::ALL.iter().map(|method| method.name()).collect();

@@ -15,7 +15,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::roles::Operator;
 use crate::extract::{PathText, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Members, path_id, request};
+use crate::wire::fields::{self, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{Problem, Time};
 
@@ -30,8 +30,6 @@ request! {
         starts_at: Required<Time>,
     }
 }
-
-impl Members for PostponementBody<'_> {}
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = PostponementProgress)]

@@ -16,7 +16,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, array, request, text};
+use crate::wire::fields::{FieldErrors, array, request, text};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
@@ -59,8 +59,6 @@ request! {
         cors_origins: Change<Vec<String>>,
     }
 }
-
-impl Members for ChangeBody<'_> {}
 
 impl ChangeBody<'_> {
     fn changes(&self) -> Result<ShopSettings, ApiError> {

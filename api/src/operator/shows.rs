@@ -21,7 +21,7 @@ use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, idempotency};
 use crate::routes::tickets::Views;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, path_id, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam};
 
@@ -135,7 +135,6 @@ pub struct OrganiserView {
     approved: bool,
     /// Present and true if they may take bank transfers.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     bank_transfers: bool,
     /// Replaces the policy's limit on shows for this account.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -144,26 +143,19 @@ pub struct OrganiserView {
     shows: u32,
 }
 
-/// A change of an account as an organiser.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = OrganiserChange)]
-#[serde(rename_all = "camelCase")]
-struct OrganiserBody<'a> {
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = bool)]
-    approved: Raw<'a>,
-    /// Whether they may take bank transfers. That money bypasses the shop's fee and its delay of payouts.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    bank_transfers: Raw<'a>,
-    /// Replaces the policy's limit on shows for this account.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>)]
-    shows_max: Raw<'a>,
-}
-
-impl Members for OrganiserBody<'_> {
-    const READ_ONLY: &'static [&'static str] = &["shows"];
+request! {
+    /// A change of an account as an organiser.
+    #[schema(as = OrganiserChange)]
+    #[serde(rename_all = "camelCase")]
+    struct OrganiserBody<'a> {
+        #[serde(default, deserialize_with = "fields::given")]
+        approved: Required<bool>,
+        /// Whether they may take bank transfers. That money bypasses the shop's fee and its delay of payouts.
+        bank_transfers: Change<bool>,
+        /// Replaces the policy's limit on shows for this account.
+        shows_max: Change<u32>,
+    }
+    READ_ONLY = ["shows"];
 }
 
 fn organiser_of(state: &Ledger, user: UserId) -> Result<Option<OrganiserView>, StoreError> {

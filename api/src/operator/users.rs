@@ -209,8 +209,6 @@ request! {
     }
 }
 
-impl Members for EmailBody<'_> {}
-
 /// `PUT /api/operator/users/:id/email`: corrects an email address that its user has mistyped. Their tickets are sent
 /// to it, with new codes unless an account had verified the old address. An account can then have a link sent to it, to
 /// choose a new password or to confirm it.

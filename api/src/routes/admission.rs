@@ -26,7 +26,7 @@ use crate::extract::{PathText, idempotency};
 use crate::routes::charge_back::is_charged_back;
 use crate::wire::error::code_groups::ENDED_ORDERS;
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -59,8 +59,6 @@ request! {
         any_day: Option<bool>,
     }
 }
-
-impl Members for AdmitBody<'_> {}
 
 impl AdmitBody<'_> {
     fn read(&self) -> Result<(OrderId, u32, String, bool), ApiError> {

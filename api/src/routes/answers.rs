@@ -22,7 +22,7 @@ use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -45,11 +45,7 @@ request! {
         /// `null`, `false` or an empty string removes the answer.
         value: Option<AnswerValue>,
     }
-}
-
-impl Members for AnswerBody<'_> {
-    const READ_ONLY: &'static [&'static str] =
-        &["answeredAt", "wording", "closed", "isBuyerName", "question", "ticket"];
+    READ_ONLY = ["answeredAt", "wording", "closed", "isBuyerName", "question", "ticket"];
 }
 
 impl AnswerBody<'_> {

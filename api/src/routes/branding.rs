@@ -8,11 +8,12 @@ use holdfast_ledger::entities::{Branding, BrandingChange, Language, LogoInfo, Pi
 use holdfast_ledger::limits::{LANGUAGES_MAX, SHOP_NAME_CHARS_MAX};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::branding::{AccentView, BrandingView, DEFAULT_NAME};
 use holdfast_model::organisers::{LogoView, SellersName};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use super::shows::transcode::{self, UPLOAD_BYTES_MAX};
 use crate::app::{App, Ledger, Reading};
@@ -22,12 +23,9 @@ use crate::extract::roles::Operator;
 use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency, language};
 use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw, changed, request, text};
+use crate::wire::fields::{FieldErrors, Raw, changed, request, text};
 use crate::wire::headers::{RESOURCE_POLICY, json, marked};
 use crate::wire::shapes::{File, IdempotencyParam, Problem};
-
-/// The name of a shop that has not been given one.
-pub const DEFAULT_NAME: &str = "Holdfast";
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
@@ -37,42 +35,6 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(set), Need::SignIn, Load::Exempt)
         .route(routes!(set_logo), Need::SignIn, Load::Exempt)
         .route(routes!(remove_logo), Need::SignIn, Load::Exempt)
-}
-
-/// The shop's branding.
-#[serde_with::skip_serializing_none]
-#[derive(Serialize, ToSchema)]
-#[schema(as = Branding)]
-struct BrandingView {
-    name: String,
-    version: u64,
-    /// The colour that the operator chose, as `#rrggbb`. Use `accent` for display.
-    colour: Option<String>,
-    accent: Option<AccentView>,
-    logo: Option<LogoView>,
-    /// Present if only approved accounts sell in the shop.
-    sellers: Option<SellersName>,
-    /// The languages that are turned on, the default first. Absent: English.
-    languages: Option<Vec<String>>,
-    /// The page that names the shop's operator. Every footer links to it.
-    #[serde(rename = "legalNoticeUrl")]
-    legal_notice_url: Option<String>,
-    /// The key for Stripe's card form. Absent if the shop has none, and in the response to a change.
-    #[serde(rename = "stripePublishableKey")]
-    stripe_publishable_key: Option<String>,
-    /// The address at which buyers reach the shop, with which links begin. Absent in the response to a change.
-    #[serde(rename = "publicUrl")]
-    public_url: Option<String>,
-}
-
-/// The shop's colour, corrected to a contrast of at least 4.5:1.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Accent)]
-struct AccentView {
-    /// For light backgrounds, and under white text.
-    light: String,
-    /// For dark backgrounds, and under black text.
-    dark: String,
 }
 
 fn read(state: &Ledger) -> Result<(Branding, SellersName), StoreError> {
@@ -168,8 +130,6 @@ request! {
         legal_notice_url: Change<String>,
     }
 }
-
-impl Members for BrandingBody<'_> {}
 
 /// `PUT /api/operator/branding`: sets the shop's name, colour, languages and legal notice.
 #[utoipa::path(

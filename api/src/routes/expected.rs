@@ -6,7 +6,7 @@ use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 
 use crate::extract::body::JsonBody;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
+use crate::wire::fields::{self, FieldErrors, Raw, request};
 use crate::wire::shapes::{Amount, EntityId};
 
 request! {
@@ -23,8 +23,6 @@ request! {
         ticket_count: Option<u32>,
     }
 }
-
-impl Members for ExpectedBody<'_> {}
 
 fn ids(raw: Raw<'_>) -> Option<Vec<TicketId>> {
     fields::array(raw, ORDER_TICKETS_MAX)?.into_iter().map(|id| fields::id(Some(id))).collect()
@@ -53,8 +51,6 @@ request! {
         expected: Option<ExpectedBody>,
     }
 }
-
-impl Members for ActionBody<'_> {}
 
 impl ActionBody<'_> {
     pub fn read(body: &JsonBody) -> Result<Expected, ApiError> {

@@ -29,7 +29,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, precondition};
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, path_id, request};
+use crate::wire::fields::{FieldErrors, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam};
 
@@ -83,10 +83,7 @@ request! {
     struct OrderEmailChange<'a> {
         email: Required<String>,
     }
-}
-
-impl Members for OrderEmailChange<'_> {
-    const READ_ONLY: &'static [&'static str] = &["byLink", "withheld"];
+    READ_ONLY = ["byLink", "withheld"];
 }
 
 /// `PUT /api/orders/:id/email`: corrects the address of one of a guest's orders. Its tickets are sent there with new

@@ -41,7 +41,7 @@ use crate::routes::users;
 use crate::wire::cards;
 use crate::wire::error::code_groups::ENDED_ORDERS;
 use crate::wire::error::{ApiError, payment_refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id, request};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfNoneMatchParam, Problem};
 
@@ -68,8 +68,6 @@ request! {
         answers: Option<Vec<AnswerBody>>,
     }
 }
-
-impl Members for PayBody<'_> {}
 
 pub(super) fn payers_payment_view<'a>(
     id: PaymentId,

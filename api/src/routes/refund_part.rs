@@ -6,7 +6,7 @@ use crate::extract::body::JsonBody;
 use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::refund_requests::ticket_ids;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Members, request};
+use crate::wire::fields::{self, request};
 use crate::wire::shapes::{Amount, EntityId};
 
 request! {
@@ -21,8 +21,6 @@ request! {
         expected: Option<ExpectedBody>,
     }
 }
-
-impl Members for RefundBody<'_> {}
 
 impl RefundBody<'_> {
     pub fn read(body: &JsonBody) -> Result<(RefundPart, Expected), ApiError> {

@@ -22,7 +22,7 @@ use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::orders::respond;
 use crate::wire::cards;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id, request};
 use crate::wire::headers::marked;
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -44,8 +44,6 @@ request! {
         expected: Option<ExpectedBody>,
     }
 }
-
-impl Members for ReasonBody<'_> {}
 
 impl ReasonBody<'_> {
     pub fn read(body: &JsonBody) -> Result<(String, Expected), ApiError> {
@@ -84,8 +82,6 @@ request! {
         ticket_ids: Change<Vec<EntityId>>,
     }
 }
-
-impl Members for RequestBody<'_> {}
 
 /// Reads the member `ticketIds`, if it is there.
 pub fn ticket_ids(raw: Raw<'_>) -> Result<Option<Vec<TicketId>>, ApiError> {

@@ -6,18 +6,15 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::convert;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_events::wire::types::TicketStatus;
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Ticket;
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::query::{self, Position};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::line::PlaceView;
 use holdfast_model::seat::SeatView;
-use holdfast_model::statuses;
 use http::{HeaderMap, StatusCode};
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::clock::ReadTime;
 use crate::app::{App, Ledger, Reading};
@@ -27,7 +24,7 @@ use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, idempot
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
-use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
+use crate::wire::shapes::{IdempotencyParam, Problem};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
@@ -43,40 +40,6 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(list), Need::Read, Load::Exempt)
 }
 
-/// The caller's place in the line for a ticket.
-#[derive(Serialize, ToSchema)]
-#[schema(as = PlaceInLine)]
-#[serde(rename_all = "camelCase")]
-struct PlaceView<'a> {
-    #[schema(value_type = EntityId)]
-    ticket_id: TicketId,
-    title: &'a str,
-    #[serde(flatten)]
-    seat: SeatView<'a>,
-    #[schema(value_type = statuses::TicketStatus)]
-    ticket_status: TicketStatus,
-    /// `none`, `waiting`, or `offered`: the ticket is reserved for the caller, who accepts by ordering it.
-    status: &'static str,
-    /// Position in the line, from 1, including the buyer who holds the offer; `null` if the caller is not waiting.
-    position: Option<u32>,
-    /// Buyers in the line.
-    line_length: u32,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    joined_at: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    offered_until: Option<Rfc3339>,
-    /// By ledger time.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    offer_expires_in_seconds: Option<u64>,
-    /// The end of the current lock or offer on the ticket, unless it is extended.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reserved_until: Option<Rfc3339>,
-    /// The seconds until then, by ledger time.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reserved_for_seconds: Option<u64>,
-    server_time: Rfc3339,
-}
-
 /// A ticket, and a user's position in its line.
 struct TicketLine {
     ticket: Ticket,
@@ -85,31 +48,30 @@ struct TicketLine {
     held_until_ms: Option<u64>,
 }
 
-impl<'a> PlaceView<'a> {
-    fn new(id: TicketId, stand: &'a TicketLine, time: ReadTime) -> PlaceView<'a> {
-        let TicketLine { ticket, position, held_until_ms } = stand;
-        let stands = position.as_ref();
-        let offered_until_ms = stands.and_then(|stands| stands.offered_until_ms);
-        let left_s = |until_ms: u64| time.seconds_until(until_ms);
-        PlaceView {
-            ticket_id: id,
-            title: &ticket.title,
-            seat: SeatView::new(ticket),
-            ticket_status: convert::ticket_status(ticket.holding, ticket.withdrawn).0,
-            status: match (stands, offered_until_ms) {
-                (None, _) => "none",
-                (Some(_), None) => "waiting",
-                (Some(_), Some(_)) => "offered",
-            },
-            position: stands.filter(|_| offered_until_ms.is_none()).map(|stands| stands.ahead.saturating_add(1)),
-            line_length: ticket.waiting,
-            joined_at: stands.map(|stands| rfc3339(stands.joined_ms)),
-            offered_until: offered_until_ms.map(rfc3339),
-            offer_expires_in_seconds: offered_until_ms.map(left_s),
-            reserved_until: held_until_ms.map(rfc3339),
-            reserved_for_seconds: held_until_ms.map(left_s),
-            server_time: rfc3339(time.now_ms),
+fn place_view<'a>(id: TicketId, stand: &'a TicketLine, time: ReadTime) -> PlaceView<'a> {
+    let TicketLine { ticket, position, held_until_ms } = stand;
+    let stands = position.as_ref();
+    let offered_until_ms = stands.and_then(|stands| stands.offered_until_ms);
+    let left_s = |until_ms: u64| time.seconds_until(until_ms);
+    PlaceView {
+        ticket_id: id,
+        title: ticket.title.as_str().into(),
+        seat: SeatView::new(ticket),
+        ticket_status: convert::ticket_status(ticket.holding, ticket.withdrawn).0,
+        status: match (stands, offered_until_ms) {
+            (None, _) => "none",
+            (Some(_), None) => "waiting",
+            (Some(_), Some(_)) => "offered",
         }
+        .into(),
+        position: stands.filter(|_| offered_until_ms.is_none()).map(|stands| stands.ahead.saturating_add(1)),
+        line_length: ticket.waiting,
+        joined_at: stands.map(|stands| rfc3339(stands.joined_ms)),
+        offered_until: offered_until_ms.map(rfc3339),
+        offer_expires_in_seconds: offered_until_ms.map(left_s),
+        reserved_until: held_until_ms.map(rfc3339),
+        reserved_for_seconds: held_until_ms.map(left_s),
+        server_time: rfc3339(time.now_ms),
     }
 }
 
@@ -171,7 +133,7 @@ async fn leave(
 
 fn respond(status: StatusCode, id: TicketId, seen: Reading<Option<TicketLine>>) -> Result<Response, ApiError> {
     let stand = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
-    Ok(json(status, &PlaceView::new(id, &stand, seen.time), seen.index))
+    Ok(json(status, &place_view(id, &stand, seen.time), seen.index))
 }
 
 fn standing(state: &Ledger, user: UserId, id: TicketId) -> Result<Option<TicketLine>, StoreError> {
@@ -195,6 +157,6 @@ async fn list(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -
         stands.filter_map(Result::transpose).collect::<Result<Vec<_>, StoreError>>()
     };
     let seen = app.read(freshness, find).await?;
-    let views: Vec<_> = seen.value.iter().map(|(id, stand)| PlaceView::new(*id, stand, seen.time)).collect();
+    let views: Vec<_> = seen.value.iter().map(|(id, stand)| place_view(*id, stand, seen.time)).collect();
     Ok(json(StatusCode::OK, &views, seen.index))
 }

@@ -2,17 +2,18 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::{OrderId, RequestId, TicketId, UserId, WebhookId};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::query;
 use holdfast_model::orders::OrderView;
+use holdfast_model::services::ServiceWebhook;
 use holdfast_model::services::{ContactView, LinkView};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
@@ -165,29 +166,6 @@ pub async fn watchers(
     Ok(listing.respond(&seen, |user| *user))
 }
 
-/// A URL that events are delivered to, with the secret that signs them.
-#[derive(Serialize, ToSchema)]
-#[schema(as = ServiceWebhook)]
-#[serde(rename_all = "camelCase")]
-struct WebhookView {
-    #[schema(value_type = EntityId)]
-    id: WebhookId,
-    url: String,
-    secret: String,
-    /// All secrets that sign a delivery, the current one first. For a day after a rotation there are two.
-    secrets: Vec<String>,
-    /// The organiser to whose own sales the events have to be limited.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    organiser_id: Option<UserId>,
-    /// Nothing is delivered until the webhook is enabled again, or its organiser's ban ends.
-    disabled: bool,
-    /// The event types to deliver. Empty means all.
-    event_types: Vec<&'static str>,
-    created_at: Rfc3339,
-    updated_at: Rfc3339,
-}
-
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct WebhooksQuery {
@@ -198,7 +176,7 @@ pub struct WebhooksQuery {
 /// `GET /api/services/webhooks`: returns all webhooks, with their secrets.
 #[utoipa::path(
     get, path = "/api/services/webhooks", tag = "services", security(("service" = [])), params(WebhooksQuery, ReadQuery),
-    responses((status = 200, description = "All webhooks", body = Vec<WebhookView>))
+    responses((status = 200, description = "All webhooks", body = Vec<ServiceWebhook>))
 )]
 pub async fn webhooks(
     State(app): State<App>,
@@ -221,14 +199,14 @@ pub async fn webhooks(
         Ok(listed)
     };
     let seen = app.read(freshness, read).await?;
-    let view = |(id, webhook, is_banned): (WebhookId, holdfast_ledger::entities::Webhook, bool)| WebhookView {
-        id,
+    let view = |(id, webhook, is_banned): (WebhookId, holdfast_ledger::entities::Webhook, bool)| ServiceWebhook {
+        id: id.to_string(),
         organiser_id: webhook.organiser,
         secrets: webhook.secrets(seen.now_ms).map(str::to_string).collect(),
         disabled: webhook.disabled.is_some() || is_banned,
         url: webhook.url,
         secret: webhook.secret,
-        event_types: webhook.event_types.iter().map(|event_type| event_type.name()).collect(),
+        event_types: webhook.event_types.iter().map(|event_type| event_type.name().into()).collect(),
         created_at: rfc3339(webhook.created_ms),
         updated_at: rfc3339(webhook.updated_ms),
     };

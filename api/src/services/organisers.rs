@@ -9,9 +9,9 @@ use holdfast_ledger::id::{RequestId, UserId};
 use holdfast_ledger::limits::TEXT_CHARS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_model::organisers::RoleName;
+use holdfast_model::services::OrganiserLink;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::app::token::Purpose;
@@ -25,18 +25,6 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
-
-/// The data for the email with an invitation, or with the link that confirms a contact address.
-#[derive(Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-struct OrganiserLink {
-    email: String,
-    url: String,
-    organiser_name: String,
-    /// Present in an invitation.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    role: Option<RoleName>,
-}
 
 /// Returns the link of an open request.
 fn open_link(app: &App, state: &Ledger, claims: Claims) -> Result<Option<OrganiserLink>, StoreError> {

@@ -5,14 +5,15 @@ use axum::response::Response;
 use holdfast_ledger::command::Service;
 use holdfast_ledger::query;
 use holdfast_model::operator::go_live::ProviderWebhooksView;
+use holdfast_model::services::ProblemsToEmail;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::app::observations::Dependency;
-use crate::cluster_views::members::ProblemView;
+use crate::cluster_views::members::problem_view;
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::roles::ServiceCaller;
@@ -29,13 +30,6 @@ struct FailureReport {
     ready_instance: Option<u32>,
     /// From a payments service that takes the provider's webhooks.
     webhooks: Option<ProviderWebhooksView>,
-}
-
-#[derive(Serialize, ToSchema)]
-struct ProblemsToEmail {
-    problems: Vec<ProblemView>,
-    /// The email addresses of the operators who may act.
-    recipients: Vec<String>,
 }
 
 /// `POST /api/services/problems`: reports whether an instance of a service is ready, and which dependencies fail.
@@ -69,6 +63,6 @@ pub async fn report_failures(
 pub async fn problems_to_email(State(app): State<App>, caller: ServiceCaller) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let seen = app.read(Consistency::Stale, query::administrator_addresses).await?;
-    let problems = app.problems().await.into_iter().map(Into::into).collect();
+    let problems = app.problems().await.into_iter().map(problem_view).collect();
     Ok(json(StatusCode::OK, &ProblemsToEmail { problems, recipients: seen.value }, seen.index))
 }

@@ -5,9 +5,10 @@ use axum::response::Response;
 use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::entities::{ConsumerId, Progress};
 use holdfast_ledger::query;
+use holdfast_model::services::ProgressView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
@@ -16,19 +17,6 @@ use crate::extract::precondition;
 use crate::extract::roles::ServiceCaller;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = ConsumersProgress)]
-struct ProgressView {
-    /// With the lineage, it begins the id of each event that the progress is about.
-    cluster: String,
-    lineage: u16,
-    #[schema(value_type = Vec<Vec<serde_json::Value>>)]
-    consumers: Vec<(ConsumerId, Progress)>,
-    /// The progress from before a restore, of consumers that have not reported since. Their next report replaces it.
-    #[schema(value_type = Vec<Vec<serde_json::Value>>)]
-    earlier: Vec<(ConsumerId, Progress)>,
-}
 
 #[derive(Deserialize, ToSchema)]
 struct ProgressReport {
@@ -48,7 +36,7 @@ pub async fn read_progress(State(app): State<App>, caller: ServiceCaller) -> Res
     let seen = app.read(Consistency::Linearizable, read).await?;
     let (lineage, consumers, earlier) = seen.value;
     let cluster = format!("{:032x}", app.node.status().cluster_id);
-    Ok(json(StatusCode::OK, &ProgressView { cluster, lineage, consumers, earlier }, seen.index))
+    Ok(json(StatusCode::OK, &ProgressView { cluster, lineage, consumers, earlier: Some(earlier) }, seen.index))
 }
 
 /// `POST /api/services/progress`: adds to those events.

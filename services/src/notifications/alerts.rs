@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use holdfast_ledger::id::Id;
-use serde::Deserialize;
+use holdfast_model::services::{ProblemView, ProblemsToEmail};
 use tokio::time::{Instant, sleep};
 
 use super::Notifications;
@@ -29,18 +29,6 @@ const MEMBER_DOWN: &str = "member_down";
 const NOT_SERVING: &str = "not_serving";
 const TEMPLATE: Template = Template::unlimited("problem");
 const REASON: &str = "You receive this because you are an operator of the shop.";
-
-#[derive(Deserialize)]
-struct ListView {
-    problems: Vec<ProblemView>,
-    recipients: Vec<String>,
-}
-
-#[derive(Deserialize)]
-struct ProblemView {
-    kind: String,
-    message: String,
-}
 
 /// One kind of problem, from its beginning to its end.
 struct Incident {
@@ -65,10 +53,10 @@ impl Notifications {
         }
     }
 
-    async fn follow_problems(&self, incidents: &mut BTreeMap<String, Incident>, list: ListView) {
+    async fn follow_problems(&self, incidents: &mut BTreeMap<String, Incident>, list: ProblemsToEmail) {
         let now = Instant::now();
         let is_outage = list.problems.iter().any(|it| it.kind == NOT_SERVING);
-        for ProblemView { kind, message } in list.problems.into_iter().filter(|it| it.kind != MAIL_FAILS) {
+        for ProblemView { kind, message, .. } in list.problems.into_iter().filter(|it| it.kind != MAIL_FAILS) {
             let (first_seen, told) =
                 incidents.remove(&kind).map_or((now, BTreeSet::new()), |it| (it.first_seen, it.told));
             let first_seen = if is_outage && kind == MEMBER_DOWN { now } else { first_seen };

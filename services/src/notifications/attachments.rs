@@ -71,9 +71,9 @@ fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
     let venue = details.seat.venue.as_deref().unwrap_or_default().to_string();
     match details.seat.show_id.and_then(|id| content.shows.get(&id)) {
         Some(show) => {
-            let notes = show.notes(content.time_ms);
+            let notes = super::shows::notes(show, content.time_ms);
             (
-                show.with_city(&venue),
+                show.address_of(&venue),
                 if details.seat.admits.day_times.is_empty() { notes } else { notes.of_day_ticket() },
             )
         }

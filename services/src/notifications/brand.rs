@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use holdfast_events::consumer::HandlerError;
 use holdfast_language::Locale;
+use holdfast_model::branding::BrandingView;
 use holdfast_model::organisers::LogoView;
-use serde::Deserialize;
 
 use super::lookup::{found, trouble};
 use crate::client::Signed;
@@ -33,22 +33,6 @@ pub(super) struct Brand {
     pub(super) public_url: Option<String>,
 }
 
-#[derive(Deserialize)]
-struct BrandingView {
-    #[serde(default)]
-    languages: Vec<String>,
-    name: String,
-    accent: Option<AccentView>,
-    logo: Option<LogoView>,
-    #[serde(rename = "publicUrl")]
-    public_url: Option<String>,
-}
-
-#[derive(Deserialize)]
-struct AccentView {
-    light: String,
-}
-
 #[derive(Default)]
 pub(super) struct BrandCache(Mutex<Cached>);
 
@@ -67,9 +51,9 @@ impl BrandCache {
         if let Some((_, brand)) = cached.filter(|(read_s, _)| (*read_s..read_s + CACHED_S).contains(&now_s)) {
             return Ok(brand);
         }
-        let BrandingView { languages, name, accent, logo, public_url } =
+        let BrandingView { languages, name, accent, logo, public_url, .. } =
             api.get("/api/branding?consistency=stale").await.map_err(trouble)?;
-        let locale = Locale::of(languages.first().map_or("", String::as_str));
+        let locale = Locale::of(languages.iter().flatten().next().map_or("", String::as_str));
         let logo = match logo {
             Some(logo) => found(api.file(&logo.url).await)?.map(|file| (logo, file[..].into())),
             None => None,

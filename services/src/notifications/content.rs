@@ -18,7 +18,7 @@ use holdfast_model::passes::CalendarKey;
 use super::format::Details;
 use super::origin::Origin;
 use super::passes::Pass;
-use super::shows::ShowFacts;
+use super::shows::Show;
 
 pub(super) const BUYER: &str = "email-ordered-tickets-address";
 pub(super) const SELLER: &str = "You receive this because you sell tickets with this address.";
@@ -206,7 +206,7 @@ impl Opens {
 }
 
 /// One email, without its recipient.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub(super) struct EmailContent {
     /// The language in which it was begun.
     pub(super) locale: Locale,
@@ -238,7 +238,7 @@ pub(super) struct EmailContent {
     pub(super) receipts: Vec<ReceiptView>,
     pub(super) payment_request: Option<PaymentRequestView>,
     /// The shows of the groups, as far as they have been read.
-    pub(super) shows: BTreeMap<ShowId, ShowFacts>,
+    pub(super) shows: BTreeMap<ShowId, Show>,
     pub(super) link: Option<Link>,
     /// The reason why the recipient gets the email.
     pub(super) reason: &'static str,

@@ -7,13 +7,13 @@ use holdfast_events::wire::Body;
 use holdfast_language::Locale;
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
-use serde::Deserialize;
+use holdfast_model::services::ContactView;
 
 use super::brand::Brand;
 use super::content::{About, EmailContent, Purchase};
 use super::delivery::Delivery;
 use super::lookup::found;
-use super::orders::{self, Order};
+use super::orders::{self, Order, read_order};
 use super::origin::Origin;
 use super::passes::{self, Pass};
 use crate::client::Signed;
@@ -86,13 +86,14 @@ impl Mailer {
 
     /// Returns the language of the order, or without one, the language that the user has used last.
     pub(super) async fn locale_of(&self, user: UserId, order: Option<OrderId>) -> Result<Locale, HandlerError> {
-        #[derive(Deserialize)]
-        struct WithLanguage {
-            language: Option<String>,
-        }
-        let path =
-            order.map_or(format!("/api/services/users/{user}/contact"), |id| format!("/api/services/orders/{id}"));
-        self.locale(&found(self.api.get::<WithLanguage>(&path).await)?.and_then(|view| view.language)).await
+        let language = match order {
+            Some(id) => read_order(&self.api, id).await?.and_then(|order| order.language),
+            None => {
+                let contact = self.api.get::<ContactView>(&format!("/api/services/users/{user}/contact")).await;
+                found(contact)?.and_then(|contact| contact.language)
+            }
+        };
+        self.locale(&language).await
     }
 
     /// Returns a mailer that has read all that an order's confirmation needs, in one request. If the node has no such
@@ -162,7 +163,7 @@ impl Mailer {
     ) -> Result<(), HandlerError> {
         let Some(order) = self.order(order).await? else { return Ok(()) };
         let content = self.locale(&order.language).await?.with(|| content(&order));
-        self.send(order.buyer, &content).await
+        self.send(order.user_id, &content).await
     }
 
     pub(super) async fn tell_sellers(

@@ -17,7 +17,7 @@ use holdfast_events::consumer::{Handler, HandlerError, OnGap, Received};
 use holdfast_events::wire::header::CE_ID;
 use holdfast_ledger::entities::{ConsumerId, Progress};
 use holdfast_ledger::limits::PROGRESS_ITEMS_MAX;
-use serde::Deserialize;
+use holdfast_model::services::ProgressView;
 use serde::de::IgnoredAny;
 use serde_json::json;
 use tokio::time::{Instant, sleep, timeout};
@@ -53,15 +53,6 @@ fn consumer_of(name: &str) -> Option<ConsumerId> {
             .into_iter()
             .find(|it| durable(*it) == name),
     }
-}
-
-#[derive(Deserialize)]
-struct ProgressView {
-    cluster: String,
-    lineage: u16,
-    consumers: Vec<(ConsumerId, Progress)>,
-    /// `None` if the node cannot tell which events from before a restore are done.
-    earlier: Option<Vec<(ConsumerId, Progress)>>,
 }
 
 #[derive(Default)]

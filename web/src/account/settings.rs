@@ -5,7 +5,7 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_language::t;
-use holdfast_model::users::{AccountView, KeyView, SessionView};
+use holdfast_model::users::{AccountView, KeyView, SessionView, scopes};
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -23,34 +23,7 @@ type Me = AccountView<'static>;
 
 type Session = SessionView;
 
-/// The scopes of an API key, and what each allows.
-fn scopes() -> [(&'static str, &'static str); 3] {
-    [
-        ("read", t!("account-see-tickets-orders-sales")),
-        ("sell", t!("account-put-tickets-on-sale")),
-        ("buy", t!("account-order-tickets-pay-them")),
-    ]
-}
-
 type Key = KeyView<'static>;
-
-trait KeyExt {
-    /// Describes what the key allows.
-    fn allows(&self) -> String;
-    fn is_pinned(&self) -> bool;
-}
-
-impl KeyExt for Key {
-    fn is_pinned(&self) -> bool {
-        self.api_version == Some(holdfast_model::users::VersionName::V0_3)
-    }
-
-    fn allows(&self) -> String {
-        let has = |scope: &str| self.scopes.iter().any(|own| own == scope);
-        let words = scopes().into_iter().filter(|(scope, _)| has(scope)).map(|(_, words)| words);
-        words.collect::<Vec<_>>().join(" · ")
-    }
-}
 
 #[derive(Template)]
 #[template(path = "account.html")]

@@ -2,13 +2,11 @@
 //! link's token is its only credential, and the response is no redirect.
 
 use askama::Template;
-use axum::extract::Query;
 use axum::response::Response;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
-use crate::client::api::encoded;
+use crate::client::api::{encoded, parameter};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::visit::Visit;
@@ -22,25 +20,16 @@ struct UnsubscribePage {
     alert: String,
 }
 
-fn token(uri: &Uri) -> String {
-    #[derive(Default, Deserialize)]
-    struct Link {
-        token: String,
-    }
-    let Query(Link { token }) = Query::try_from_uri(uri).unwrap_or_default();
-    token
-}
-
 /// `GET /unsubscribe?token=`: asks for one click, because email scanners follow every link.
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let action = Some(format!("/unsubscribe?token={}", encoded(&token(&uri))));
+    let action = Some(format!("/unsubscribe?token={}", encoded(&parameter(&uri, "token"))));
     ok(&UnsubscribePage { chrome: Chrome::new(&visit, ""), action, alert: String::new() })
 }
 
 /// `POST /unsubscribe?token=`: ends the watch, whatever the body is.
 pub async fn confirm(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let result = |alert: &str| UnsubscribePage { chrome: Chrome::new(&visit, ""), action: None, alert: alert.into() };
-    match visit.api.post("/api/watches/unsubscribe", json!({ "token": token(&uri) })).send().await {
+    match visit.api.post("/api/watches/unsubscribe", json!({ "token": parameter(&uri, "token") })).send().await {
         Ok(_) => ok(&result("")),
         Err(error) if error.is_correctable() => page(error.status, &result(error.message())),
         Err(error) => Err(error),

@@ -14,7 +14,6 @@ use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
 use http_body_util::BodyExt;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tower::ServiceExt;
@@ -402,14 +401,15 @@ pub fn encoded(text: &str) -> String {
     utf8_percent_encode(text, ESCAPED).to_string()
 }
 
-/// Returns the `cursor` in a page's own query.
+/// Returns a parameter of a page's own query. Empty if it is missing or repeated.
+pub fn parameter(uri: &Uri, name: &str) -> String {
+    let Query(mut pairs) = Query::<Vec<(String, String)>>::try_from_uri(uri).unwrap_or_default();
+    pairs.retain(|(own, _)| own == name);
+    <[_; 1]>::try_from(pairs).map(|[(_, value)]| value).unwrap_or_default()
+}
+
 pub fn cursor_of(uri: &Uri) -> String {
-    #[derive(Default, Deserialize)]
-    struct Cursor {
-        #[serde(default)]
-        cursor: String,
-    }
-    Query::<Cursor>::try_from_uri(uri).map(|Query(found)| found.cursor).unwrap_or_default()
+    parameter(uri, "cursor")
 }
 
 /// Returns the query string of the pairs that have a value, with its question mark; empty if none has.

@@ -6,7 +6,6 @@
 //! Only a form submission admits a ticket. A link does not: browsers prefetch links, and other sites can lead to them.
 
 use askama::Template;
-use axum::extract::Query;
 use axum::response::Response;
 use holdfast_api::for_pages::{Rejection, entry_window};
 use holdfast_events::wire::time::rfc3339;
@@ -18,7 +17,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::gates::files;
-use crate::client::api::encoded;
+use crate::client::api::{encoded, parameter};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, fresh_key};
@@ -234,12 +233,7 @@ impl VerifyPage {
 
 /// `GET /verify`, also where a ticket's QR code leads, with `token` in the query.
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    #[derive(Default, Deserialize)]
-    struct Shown {
-        #[serde(default)]
-        token: String,
-    }
-    let token = Query::<Shown>::try_from_uri(&uri).map(|Query(shown)| shown.token).unwrap_or_default();
+    let token = parameter(&uri, "token");
     let mut shown = VerifyPage::new(&visit, &token, &Form::default()).await?;
     if !token.is_empty() {
         let verdict = verdict(&visit, &token).await?;

@@ -3,11 +3,11 @@
 use askama::Template;
 use axum::response::Response;
 use holdfast_events::order_number::order_number;
+use holdfast_model::operator::accounts::role_names;
 use holdfast_model::operator::audit::AuditView;
 use http::Uri;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS};
-use super::users::role_names;
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
@@ -99,64 +99,50 @@ fn short(hash: &str) -> &str {
     hash.get(..12).unwrap_or(hash)
 }
 
-trait AuditRowExt {
-    fn who(&self) -> Party;
-    fn what(&self) -> String;
-    /// Describes what the action has set or refunded.
-    fn outcome(&self) -> Option<String>;
-    fn whom(&self) -> Party;
-    fn short_hash(&self) -> &str;
+fn who(row: &AuditView) -> Party {
+    let Some(actor) = row.actor.as_deref() else { return Party::named("The cluster") };
+    match actor.split_once(':') {
+        None => Party::user(actor, row.actor_email.as_deref()),
+        Some(("certificate", hash)) => Party::named(format!("Certificate {}", short(hash))),
+        Some(("gate", _)) => Party::named("A gate"),
+        Some((_, name)) => Party::named(format!("The {name} service")),
+    }
 }
 
-impl AuditRowExt for AuditView {
-    fn who(&self) -> Party {
-        let Some(actor) = self.actor.as_deref() else { return Party::named("The cluster") };
-        match actor.split_once(':') {
-            None => Party::user(actor, self.actor_email.as_deref()),
-            Some(("certificate", hash)) => Party::named(format!("Certificate {}", short(hash))),
-            Some(("gate", _)) => Party::named("A gate"),
-            Some((_, name)) => Party::named(format!("The {name} service")),
-        }
+fn what(row: &AuditView) -> String {
+    if let Some((_, verb)) = VERBS.iter().find(|(action, _)| *action == row.action) {
+        return verb.to_string();
     }
-
-    fn what(&self) -> String {
-        if let Some((_, verb)) = VERBS.iter().find(|(action, _)| *action == self.action) {
-            return verb.to_string();
-        }
-        let mut words = self.action.replace('_', " ").replace(':', ": ");
-        if let Some(first) = words.get_mut(..1) {
-            first.make_ascii_uppercase();
-        }
-        words
+    let mut words = row.action.replace('_', " ").replace(':', ": ");
+    if let Some(first) = words.get_mut(..1) {
+        first.make_ascii_uppercase();
     }
+    words
+}
 
-    fn outcome(&self) -> Option<String> {
-        let values = self.values.as_ref()?;
-        let parts = [
-            values.roles.as_deref().map(role_names),
-            values.approved.map(|is_approved| if is_approved { "Approved" } else { "Not approved" }.into()),
-            values.shows_max.map(|max| format!("limit of events: {max}")),
-            values.bank_transfers.filter(|may| *may).map(|_| "may take bank transfers".into()),
-            values.amount.zip(values.currency).map(|(amount, currency)| amount.shown(currency.code())),
-        ];
-        Some(parts.into_iter().flatten().collect::<Vec<String>>().join(", "))
-    }
+/// Describes what the action has set or refunded.
+fn outcome(row: &AuditView) -> Option<String> {
+    let values = row.values.as_ref()?;
+    let parts = [
+        values.roles.as_deref().map(role_names),
+        values.approved.map(|is_approved| if is_approved { "Approved" } else { "Not approved" }.into()),
+        values.shows_max.map(|max| format!("limit of events: {max}")),
+        values.bank_transfers.filter(|may| *may).map(|_| "may take bank transfers".into()),
+        values.amount.zip(values.currency).map(|(amount, currency)| amount.shown(currency.code())),
+    ];
+    Some(parts.into_iter().flatten().collect::<Vec<String>>().join(", "))
+}
 
-    fn whom(&self) -> Party {
-        let (id, name) = (self.subject.as_str(), self.subject_name.as_deref());
-        let page = |name: &str, list: &str| Party { name: name.into(), path: Some(format!("{list}/{id}")) };
-        match &*self.subject_kind {
-            "cluster" => Party::named("The shop"),
-            "user" => Party::user(id, name),
-            "order" => page(&format!("Order {}", order_number(id)), "/operator/orders"),
-            "show" => name.map_or_else(|| Party::named("A deleted draft"), |name| page(name, "/shows")),
-            "ticket" => page(name.unwrap_or("A ticket"), "/tickets"),
-            kind => Party::named(format!("{kind} {id}")),
-        }
-    }
-
-    fn short_hash(&self) -> &str {
-        short(&self.hash)
+fn whom(row: &AuditView) -> Party {
+    let (id, name) = (row.subject.as_str(), row.subject_name.as_deref());
+    let page = |name: &str, list: &str| Party { name: name.into(), path: Some(format!("{list}/{id}")) };
+    match &*row.subject_kind {
+        "cluster" => Party::named("The shop"),
+        "user" => Party::user(id, name),
+        "order" => page(&format!("Order {}", order_number(id)), "/operator/orders"),
+        "show" => name.map_or_else(|| Party::named("A deleted draft"), |name| page(name, "/shows")),
+        "ticket" => page(name.unwrap_or("A ticket"), "/tickets"),
+        kind => Party::named(format!("{kind} {id}")),
     }
 }
 
@@ -194,15 +180,15 @@ mod tests {
 
     #[test]
     fn only_users_have_a_page_to_lead_to() {
-        assert_eq!(row("u-1", "ban_user").who().path.as_deref(), Some("/operator/users/u-1"));
-        assert_eq!(row("service:payments", "ban_user").who(), Party::named("The payments service"));
+        assert_eq!(who(&row("u-1", "ban_user")).path.as_deref(), Some("/operator/users/u-1"));
+        assert_eq!(who(&row("service:payments", "ban_user")), Party::named("The payments service"));
         let certificate = format!("certificate:{}", "ab".repeat(32));
-        assert_eq!(row(&certificate, "ban_user").who(), Party::named("Certificate abababababab"));
+        assert_eq!(who(&row(&certificate, "ban_user")), Party::named("Certificate abababababab"));
     }
 
     #[test]
     fn every_action_is_written_in_words() {
-        assert_eq!(row("u-1", "request_refund").what(), "Refunded");
-        assert_eq!(row("u-1", "add_member:asked").what(), "Add member: asked");
+        assert_eq!(what(&row("u-1", "request_refund")), "Refunded");
+        assert_eq!(what(&row("u-1", "add_member:asked")), "Add member: asked");
     }
 }

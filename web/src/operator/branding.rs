@@ -3,7 +3,6 @@
 use askama::Template;
 use axum::response::Response;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{OperatorLayout, done};
@@ -17,38 +16,31 @@ use crate::ui::visit::Visit;
 
 const PATH: &str = "/api/operator/branding";
 
-#[derive(Deserialize)]
-struct Saved {
-    #[serde(flatten)]
-    brand: Brand,
-    colour: Option<String>,
-}
-
 #[derive(Template)]
 #[template(path = "operator_branding.html")]
 struct BrandingPage {
     chrome: Chrome,
     desk: OperatorLayout,
-    saved: Saved,
+    saved: Brand,
     form_state: FormState,
 }
 
 impl BrandingPage {
     async fn read(visit: &Visit, uri: &Uri) -> Result<BrandingPage, PageError> {
         let (chrome, desk) = OperatorLayout::new(visit, "branding", uri)?;
-        let saved: Saved = visit.api.get("/api/branding").json().await?;
+        let saved: Brand = visit.api.get("/api/branding").json().await?;
         let form_state = FormState::of(&[
-            ("name", &saved.brand.name),
+            ("name", &saved.name),
             ("colour", saved.colour.as_deref().unwrap_or_default()),
-            ("languages", &saved.brand.languages.join(", ")),
-            ("legalNoticeUrl", saved.brand.legal_notice_url.as_deref().unwrap_or_default()),
+            ("languages", &saved.languages().join(", ")),
+            ("legalNoticeUrl", saved.legal_notice_url.as_deref().unwrap_or_default()),
         ]);
         Ok(BrandingPage { chrome, desk, saved, form_state })
     }
 
     /// Returns the colour that pages show, if it had to be darkened.
     fn corrected(&self) -> Option<&str> {
-        let light = self.saved.brand.accent.as_ref()?.light.as_str();
+        let light = self.saved.accent.as_ref()?.light.as_str();
         (Some(light) != self.saved.colour.as_deref()).then_some(light)
     }
 }

@@ -31,31 +31,18 @@ impl ClusterPage {
     }
 }
 
-pub trait ClusterExt {
-    fn can_decide(&self) -> bool;
-    /// Returns whether the leader has responded and lacks a quorum. `false` if the leader is unreachable.
-    fn leader_is_known_to_be_alone(&self) -> bool;
-    fn all_voters_answer(&self) -> bool;
-    fn nodes(&self, spares: &[SpareView]) -> String;
+pub fn can_decide(cluster: &Cluster) -> bool {
+    cluster.leader.is_some() && cluster.has_quorum
 }
 
-impl ClusterExt for Cluster {
-    fn can_decide(&self) -> bool {
-        self.leader.is_some() && self.has_quorum
-    }
+/// Returns whether the leader has responded and lacks a quorum. `false` if the leader is unreachable.
+pub fn leader_is_known_to_be_alone(cluster: &Cluster) -> bool {
+    cluster.members.iter().any(|member| member.live.is_some())
+}
 
-    fn leader_is_known_to_be_alone(&self) -> bool {
-        self.members.iter().any(|member| member.live.is_some())
-    }
-
-    fn all_voters_answer(&self) -> bool {
-        let (answering, all) = voters(&self.members);
-        answering == all
-    }
-
-    fn nodes(&self, spares: &[SpareView]) -> String {
-        nodes(&self.members, spares)
-    }
+pub fn all_voters_answer(cluster: &Cluster) -> bool {
+    let (answering, all) = voters(&cluster.members);
+    answering == all
 }
 
 /// Returns the number of voters that respond to the leader, and the total number of voters.
@@ -65,7 +52,7 @@ fn voters(members: &[Member]) -> (usize, usize) {
 }
 
 /// Describes how many nodes respond, and the effect of one more failure.
-fn nodes(members: &[Member], spares: &[SpareView]) -> String {
+pub fn nodes(members: &[Member], spares: &[SpareView]) -> String {
     let (answering, all) = voters(members);
     let stops_sales = |spare: &SpareView| !spare.has_spare && matches!(spare.part.as_str(), "links" | "payments");
     let future = match answering.saturating_sub(all / 2 + 1) {

@@ -17,50 +17,29 @@ use crate::ui::when::MomentExt;
 
 pub type Outbox = OutboxView;
 
-pub trait OutboxExt {
-    /// Explains the number of waiting events.
-    fn label(&self) -> &'static str;
-    fn tone(&self) -> &'static str;
-}
-
-impl OutboxExt for Outbox {
-    fn label(&self) -> &'static str {
-        match self.waiting {
-            waiting if waiting >= self.hard_max => "Full: no new locks are taken until the broker takes events again.",
-            waiting if waiting >= self.soft_max => {
-                "The broker has been unavailable for a long time. New locks stop at the hard limit."
-            }
-            _ => "That is within the limits.",
-        }
-    }
-
-    fn tone(&self) -> &'static str {
-        match self.waiting {
-            waiting if waiting >= self.hard_max => "bad",
-            waiting if waiting >= self.soft_max => "wait",
-            _ => "good",
-        }
-    }
-}
-
 type Events = EventsView;
 
-type Relay = RelayView;
-
-trait RelayExt {
-    /// Returns the phase in words, and its colour.
-    fn label(&self) -> (&'static str, &'static str);
+/// Explains the number of waiting events, and returns its colour.
+fn outbox_state(outbox: &Outbox) -> (&'static str, &'static str) {
+    match outbox.waiting {
+        waiting if waiting >= outbox.hard_max => {
+            ("Full: no new locks are taken until the broker takes events again.", "bad")
+        }
+        waiting if waiting >= outbox.soft_max => {
+            ("The broker has been unavailable for a long time. New locks stop at the hard limit.", "wait")
+        }
+        _ => ("That is within the limits.", "good"),
+    }
 }
 
-impl RelayExt for Relay {
-    fn label(&self) -> (&'static str, &'static str) {
-        match &*self.phase {
-            "following" => ("Another node leads and relays.", "off"),
-            "opening" => ("It is reading the stream's last event.", "wait"),
-            "relaying" => ("It relays.", "good"),
-            "retrying" => ("It is retrying automatically.", "wait"),
-            _ => ("It has stopped and needs an operator.", "bad"),
-        }
+/// Returns the phase in words, and its colour.
+fn relay_state(relay: &RelayView) -> (&'static str, &'static str) {
+    match &*relay.phase {
+        "following" => ("Another node leads and relays.", "off"),
+        "opening" => ("It is reading the stream's last event.", "wait"),
+        "relaying" => ("It relays.", "good"),
+        "retrying" => ("It is retrying automatically.", "wait"),
+        _ => ("It has stopped and needs an operator.", "bad"),
     }
 }
 

@@ -8,53 +8,9 @@ use super::desk::ROWS;
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::money::{self, AmountExt};
-use crate::ui::views::order_number;
 
 /// Money that no order accounts for.
 pub type LostCharge = LostChargeView;
-
-pub trait LostChargeExt {
-    fn amount(&self) -> String;
-    /// Returns what an operator decides about, or else what is on its way to the buyer.
-    fn open_amount(&self) -> String;
-    fn owed(&self) -> String;
-    fn overpaid(&self) -> Option<String>;
-    fn is_disputed(&self) -> bool;
-    fn order_number(&self) -> String;
-    /// Returns whether an operator has to decide about it.
-    fn is_open(&self) -> bool;
-}
-
-impl LostChargeExt for LostCharge {
-    fn amount(&self) -> String {
-        self.amount.shown(self.currency.code())
-    }
-
-    fn open_amount(&self) -> String {
-        if self.is_open() { self.left.shown(self.currency.code()) } else { self.owed() }
-    }
-
-    fn owed(&self) -> String {
-        money::of_minor(self.balance.unwrap_or_default().owed_minor, self.currency.code())
-    }
-
-    fn overpaid(&self) -> Option<String> {
-        let overpaid_minor = self.balance?.overpaid_minor;
-        (overpaid_minor > 0).then(|| money::of_minor(overpaid_minor, self.currency.code()))
-    }
-
-    fn is_disputed(&self) -> bool {
-        self.dispute == Some(DisputeStatus::Opened)
-    }
-
-    fn order_number(&self) -> String {
-        order_number(&self.order_id.to_string())
-    }
-
-    fn is_open(&self) -> bool {
-        self.status == StatusName::Open && !self.in_transit
-    }
-}
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -77,4 +33,31 @@ impl LostCharges {
         let Deployment { awaits_reconciliation } = api.get("/api/operator/deployment").json().await?;
         Ok(LostCharges { charges: listed.json()?, has_more: listed.next_cursor().is_some(), awaits_reconciliation })
     }
+}
+
+pub fn amount(charge: &LostCharge) -> String {
+    charge.amount.shown(charge.currency.code())
+}
+
+/// Returns what an operator decides about, or else what is on its way to the buyer.
+pub fn open_amount(charge: &LostCharge) -> String {
+    if is_open(charge) { charge.left.shown(charge.currency.code()) } else { owed(charge) }
+}
+
+pub fn owed(charge: &LostCharge) -> String {
+    money::of_minor(charge.balance.unwrap_or_default().owed_minor, charge.currency.code())
+}
+
+pub fn overpaid(charge: &LostCharge) -> Option<String> {
+    let overpaid_minor = charge.balance?.overpaid_minor;
+    (overpaid_minor > 0).then(|| money::of_minor(overpaid_minor, charge.currency.code()))
+}
+
+pub fn is_disputed(charge: &LostCharge) -> bool {
+    charge.dispute == Some(DisputeStatus::Opened)
+}
+
+/// Returns whether an operator has to decide about it.
+pub fn is_open(charge: &LostCharge) -> bool {
+    charge.status == StatusName::Open && !charge.in_transit
 }

@@ -4,14 +4,15 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::cluster_views::members::{ProblemView, SpareView};
+use holdfast_api::cluster_views::members::SpareView;
 use holdfast_model::payouts::{BalanceView, PayoutAccountStatus};
+use holdfast_model::services::ProblemView;
 use holdfast_model::takings::TakingsView;
 use http::Uri;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::cluster::{Cluster, ClusterExt};
+use super::cluster::Cluster;
 use super::desk::OperatorLayout;
 use super::unsent::Unsent;
 use crate::client::api::Api;

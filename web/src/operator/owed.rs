@@ -5,17 +5,6 @@ use holdfast_model::refunds::{OwedRefund, SuspendedShow};
 use super::desk::ROWS;
 use crate::client::api::Api;
 use crate::client::error::PageError;
-use crate::ui::money;
-
-pub trait OwedRefundExt {
-    fn amount(&self) -> String;
-}
-
-impl OwedRefundExt for OwedRefund {
-    fn amount(&self) -> String {
-        money::of_minor(self.refund.amount_minor, self.currency.code())
-    }
-}
 
 pub struct Owed {
     pub refunds: Vec<OwedRefund>,

@@ -1,20 +1,19 @@
 //! Payments that need an operator, each with its remedy, and payments that have been open for unusually long.
 
 use askama::Template;
-use axum::extract::{Path, Query};
+use axum::extract::Path;
 use axum::response::Response;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS, done};
-use super::lost_charges::{LostChargeExt, LostCharges};
-use super::owed::{Owed, OwedRefundExt};
-use crate::client::api::{ApiResponse, encoded, query};
+use super::lost_charges::{self, LostCharges};
+use super::owed::Owed;
+use crate::client::api::{ApiResponse, encoded, parameter, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
-use crate::ui::views::open_payment::{OpenPaymentExt, Payment};
+use crate::ui::views::open_payment::Payment;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -46,13 +45,6 @@ impl PaymentsPage {
     }
 }
 
-#[derive(Default, Deserialize)]
-struct OwedQuery {
-    /// The cursor of the owed refunds.
-    #[serde(default)]
-    owed: String,
-}
-
 async fn found(visit: &Visit, uri: &Uri) -> Result<PaymentsPage, PageError> {
     let (chrome, desk) = OperatorLayout::new(visit, "payments", uri)?;
     let cursor = ListQuery::of(uri).cursor;
@@ -61,8 +53,7 @@ async fn found(visit: &Visit, uri: &Uri) -> Result<PaymentsPage, PageError> {
     let has_more = troubled.next_cursor().is_some();
     let next = stuck.next_cursor().map(|cursor| format!("/operator/payments{}", query(&[("cursor", &cursor)])));
     let lost = LostCharges::read(&visit.api).await?;
-    let asked = Query::<OwedQuery>::try_from_uri(uri).map(|Query(asked)| asked).unwrap_or_default();
-    let owed = Owed::read(&visit.api, &asked.owed).await?;
+    let owed = Owed::read(&visit.api, &parameter(uri, "owed")).await?;
     let next_owed = owed.next.as_ref().map(|cursor| format!("/operator/payments{}#owed", query(&[("owed", cursor)])));
     Ok(PaymentsPage {
         chrome,

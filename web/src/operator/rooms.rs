@@ -12,6 +12,7 @@ use crate::client::error::PageError;
 use crate::shop::room::view::Room;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
+use crate::ui::money::Grouped;
 use crate::ui::visit::Visit;
 
 const CEILING: &str = "/api/operator/room-ceiling";

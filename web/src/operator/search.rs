@@ -10,7 +10,7 @@ use http::Uri;
 use serde::de::DeserializeOwned;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS};
-use super::users::{User, UserExt};
+use super::users::User;
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};

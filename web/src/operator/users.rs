@@ -1,11 +1,9 @@
 //! Accounts: finding them, banning them, their roles, and their addresses.
 
-use std::borrow::Cow;
-
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_model::operator::accounts::AccountView;
+use holdfast_model::operator::accounts::{AccountView, ROLES};
 use http::Uri;
 use serde_json::json;
 
@@ -18,42 +16,7 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
-/// Roles that can be given and taken, and their names.
-const ROLES: [(&str, &str); 3] =
-    [("seller", "Seller"), ("operator-read", "Operator, reading"), ("operator-admin", "Operator, acting")];
-
 pub type User = AccountView<'static>;
-
-pub trait UserExt {
-    fn name(&self) -> &str;
-    fn has(&self, role: &str) -> bool;
-    fn roles(&self) -> String;
-}
-
-impl UserExt for User {
-    fn name(&self) -> &str {
-        match self.email.as_deref() {
-            None => "Erased account",
-            Some("") => "Guest without an address",
-            Some(email) => email,
-        }
-    }
-
-    fn has(&self, role: &str) -> bool {
-        self.roles.iter().any(|has| has == role)
-    }
-
-    fn roles(&self) -> String {
-        if self.guest { "Guest".into() } else { role_names(&self.roles) }
-    }
-}
-
-/// Describes the roles of an account.
-pub fn role_names(roles: &[Cow<str>]) -> String {
-    let has = |role: &str| roles.iter().any(|has| has == role);
-    let names: Vec<&str> = ROLES.iter().filter(|(role, _)| has(role)).map(|(_, name)| *name).collect();
-    if names.is_empty() { "Buyer".into() } else { names.join("; ") }
-}
 
 #[derive(Template)]
 #[template(path = "operator_users.html")]

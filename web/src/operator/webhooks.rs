@@ -3,8 +3,7 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_events::wire::time::rfc3339;
-use holdfast_model::operator::webhooks::{LastAnswer, WebhookView};
+use holdfast_model::operator::webhooks::WebhookView;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
@@ -15,58 +14,9 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::money::Grouped;
 use crate::ui::visit::Visit;
-use crate::ui::when::{Moment, MomentExt};
+use crate::ui::when::MomentExt;
 
 type Webhook = WebhookView<'static>;
-
-/// The last response of a receiver.
-type LastResponse = LastAnswer;
-
-trait LastResponseExt {
-    fn time(&self) -> Moment;
-    fn is_good(&self) -> bool;
-    /// Returns the response in words.
-    fn label(&self) -> String;
-}
-
-impl LastResponseExt for LastResponse {
-    fn time(&self) -> Moment {
-        rfc3339(self.at.ms)
-    }
-
-    fn is_good(&self) -> bool {
-        self.status.is_some_and(|status| (200..300).contains(&status))
-    }
-
-    fn label(&self) -> String {
-        match (self.status, &self.error) {
-            (Some(status), _) if self.is_good() => format!("Accepted ({status})"),
-            (Some(status), _) => format!("Rejected ({status})"),
-            (None, Some(error)) => format!("No response: {error}"),
-            (None, None) => "No response".into(),
-        }
-    }
-}
-
-trait WebhookExt {
-    fn events(&self) -> String;
-    fn missed(&self) -> u64;
-    fn path(&self, what: &str) -> String;
-}
-
-impl WebhookExt for Webhook {
-    fn events(&self) -> String {
-        if self.event_types.is_empty() { "All events".into() } else { self.event_types.join(", ") }
-    }
-
-    fn missed(&self) -> u64 {
-        self.missed.unwrap_or_default()
-    }
-
-    fn path(&self, what: &str) -> String {
-        format!("/operator/webhooks/{}/{what}", self.id)
-    }
-}
 
 #[derive(Template)]
 #[template(path = "operator_webhooks.html")]

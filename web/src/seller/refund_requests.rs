@@ -18,7 +18,6 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::{if_request_ended, refusal_message};
 use crate::ui::routes::{Load, PageRoutes};
-use crate::ui::views::order_number;
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 use crate::ui::{back_office, shown};
@@ -40,28 +39,10 @@ pub fn routes() -> PageRoutes {
 
 type Request = RequestView<'static>;
 
-trait RequestExt {
-    fn number(&self) -> String;
-    /// Returns the unused seats that can go on sale again, each as `SHOW:TICKET`.
-    fn seats(&self) -> Vec<String>;
-    /// Returns the value of the field `shown`.
-    fn stake(&self) -> String;
-}
-
-impl RequestExt for Request {
-    fn number(&self) -> String {
-        order_number(&self.order_id.to_string())
-    }
-
-    fn stake(&self) -> String {
-        let lines = self.tickets.iter().map(|line| (line.id, line.price.minor(self.currency).unwrap_or_default()));
-        shown::tickets(lines, self.currency)
-    }
-
-    fn seats(&self) -> Vec<String> {
-        let seats = self.tickets.iter().filter(|line| line.relistable && line.admitted_at.is_none());
-        seats.filter_map(|line| Some(format!("{}:{}", line.seat.show_id?, line.id))).collect()
-    }
+/// Returns the value of the field `shown`.
+fn stake(request: &Request) -> String {
+    let lines = request.tickets.iter().map(|line| (line.id, line.price.minor(request.currency).unwrap_or_default()));
+    shown::tickets(lines, request.currency)
 }
 
 #[derive(Template)]
@@ -161,7 +142,7 @@ async fn as_shown(visit: &Visit, order: &str, form: &Form, body: Value) -> Resul
         let (requests, is_whole) = visit.api.rows::<Request>("/api/refund-requests", &[], SEARCHED_PAGES_MAX).await?;
         match requests.iter().find(|request| request.order_id.to_string() == order) {
             None if !is_whole => Err(PageError::conflict("too_many", "Decide this request on its order’s page")),
-            request => Ok(request.map(RequestExt::stake).unwrap_or_default()),
+            request => Ok(request.map(stake).unwrap_or_default()),
         }
     };
     shown::check_until_raised(visit, form, &body, now).await?;

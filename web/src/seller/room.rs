@@ -6,11 +6,11 @@ use axum::response::Response;
 use holdfast_intake::moment::{self, Zone};
 use serde_json::json;
 
-use crate::client::api::encoded;
 use crate::client::error::PageError;
-use crate::shop::room::view::{Room, route};
+use crate::shop::room::view::{Room, read_room, route};
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
+use crate::ui::money::Grouped;
 use crate::ui::time_field;
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
@@ -33,20 +33,18 @@ struct ManagePage {
 impl ManagePage {
     async fn read(visit: &Visit, id: &str) -> Result<ManagePage, PageError> {
         let viewer = visit.signed_in()?;
-        let show = Show::read(&visit.api, id).await?;
-        let is_organiser = visit.may(
-            show.organiser_id.as_ref().ok_or_else(PageError::no_page)?,
-            holdfast_ledger::entities::Permission::Shows,
-        );
+        let show = visit.api.show(id).await?;
+        let organiser = show.organiser_id.ok_or_else(PageError::no_page)?;
+        let is_organiser = visit.may(&organiser.to_string(), holdfast_ledger::entities::Permission::Shows);
         if !is_organiser && !viewer.is_operator() {
             return Err(PageError::not_owner());
         }
-        let room = Room::read(&visit.api, id).await?;
+        let room = read_room(&visit.api, id).await?;
         let may_change = (is_organiser || viewer.is_admin()) && !show.is_cancelled();
         let chrome = Chrome::new(visit, "sell");
         let mut shown = ManagePage { chrome, show, room, is_organiser, may_change, form_state: FormState::default() };
         let cut_off = shown.cut_off_ms().zip(shown.zone()).and_then(|(ms, zone)| zone.field(ms)).unwrap_or_default();
-        let mode = shown.room.as_ref().map_or("anonymous", |room| room.mode.as_str());
+        let mode = if shown.room.as_ref().is_some_and(Room::needs_account) { "account" } else { "anonymous" };
         shown.form_state = FormState::of(&[("mode", mode), (CUT_OFF, &cut_off)]);
         Ok(shown)
     }
@@ -62,7 +60,7 @@ impl ManagePage {
     /// Leads back to the page after a form, or shows the form's error on it.
     fn finish(self, form: &Form, sent: Result<(), PageError>) -> Result<Response, PageError> {
         match sent {
-            Ok(()) => Ok(go(&format!("/sell/shows/{}/room", encoded(&self.show.id)))),
+            Ok(()) => Ok(go(&format!("/sell/shows/{}/room", self.show.id))),
             Err(error) if error.is_correctable() => {
                 page(error.status, &ManagePage { form_state: form.refused(&error), ..self })
             }

@@ -59,11 +59,11 @@ pub fn notes_before_lock(chrome: &Chrome, show: &Show) -> Vec<Message> {
         Some(_) => None,
     };
     notes.extend(way_out.into_iter().flat_map(|way_out| [message("bank-unverified"), way_out]));
-    for category in &show.categories {
-        let most = category.counts.free.0.min(party_max(show) as u64);
-        notes.extend(category.bank_transfers_left.filter(|left| u64::from(*left) < most).map(|left| match left {
-            0 => message("bank-category-none").with("category", &category.name),
-            _ => message("bank-category-left").with("category", &category.name).with("count", left),
+    for category in show.categories() {
+        let most = category.free.min(party_max(show) as u32);
+        notes.extend(category.bank_transfers_left.filter(|left| *left < most).map(|left| match left {
+            0 => message("bank-category-none").with("category", &*category.name),
+            _ => message("bank-category-left").with("category", &*category.name).with("count", left),
         }));
     }
     notes

@@ -14,7 +14,7 @@ fn entry(visit: &Visit, show: &Show) -> Option<Entry> {
     Some(Entry {
         identity: show.path(),
         sequence: show.version,
-        name: show.name.clone(),
+        name: show.name.to_string(),
         starts_ms: show.as_seat().starts_ms()?,
         ends_ms: show.ends_ms(),
         days: None,
@@ -28,7 +28,7 @@ fn entry(visit: &Visit, show: &Show) -> Option<Entry> {
 
 /// `GET /shows/{id}/calendar.ics`
 pub async fn of_show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    let show = Show::read(&visit.api, &id).await?;
+    let show = visit.api.show(&id).await?;
     calendar_file(&visit, entry(&visit, &show).as_slice())
 }
 

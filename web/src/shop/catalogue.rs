@@ -43,10 +43,10 @@ impl Entry {
             last_day: last_day(&show).unwrap_or_default(),
             day: starts.split(' ').next().unwrap_or_default().to_string(),
             city: normalised(show.city()),
-            production: show
-                .production_id
-                .clone()
-                .unwrap_or_else(|| format!("{}\n{}", normalised(&show.name), normalised(&show.venue))),
+            production: show.production_id.map_or_else(
+                || format!("{}\n{}", normalised(&show.name), normalised(show.venue())),
+                |id| id.to_string(),
+            ),
             show: show.without_long_texts(),
         }
     }

@@ -59,7 +59,7 @@ impl Checkout {
             sold_by: match organised {
                 _ if order.tickets.iter().all(|line| line.resale) => message("order-sold-by-private-reseller"),
                 Some(Show { seller: Some(profile), .. }) => named(&profile.name),
-                Some(show) if !show.organiser_name.is_empty() => named(&show.organiser_name),
+                Some(Show { organiser_name: Some(name), .. }) => named(name),
                 Some(_) => message("order-sold-by-the-organiser"),
                 // The order has several dates.
                 None if order.tickets.iter().all(|line| line.category.category_id.is_some()) => {
@@ -73,7 +73,7 @@ impl Checkout {
             code_problem: String::new(),
             add_ons: organised.filter(|show| show.sells_add_ons()).map(|show| format!("{}#add-ons", show.path())),
             is_cancelled: show.as_ref().is_some_and(Show::is_cancelled),
-            offers_transfers: organised.is_some_and(|show| show.bank_terms.is_some()),
+            offers_transfers: organised.is_some_and(|show| show.bank_transfer.is_some()),
             refunds_ended: organised.is_some_and(|show| show.refunds_ended(visit.now_ms())),
         };
         (checkout, refund_rule)

@@ -208,7 +208,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 async fn found_dates(visit: &Visit, search: &Search) -> Result<Response, PageError> {
     let (id, catalogue) = (search.dates_of.as_str(), search.catalogue(visit).await?);
     let productions = search.productions(&catalogue);
-    let Some(all) = productions.iter().find(|dates| dates.iter().any(|date| date.id == id)) else {
+    let Some(all) = productions.iter().find(|dates| dates.iter().any(|date| id.parse() == Ok(date.id))) else {
         return Ok(go(&format!("/shows/{}/dates", encoded(id))));
     };
     let after = search.after.parse::<usize>().unwrap_or_default().min(all.len());
@@ -231,7 +231,7 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
     };
     let card = |dates: &Vec<&Show>| {
         let first = dates.first().filter(|_| search.is_filtered());
-        let found_dates = first.map(|date| search.at(&[("datesOf", date.id.as_str())]));
+        let found_dates = first.map(|date| search.at(&[("datesOf", &date.id.to_string())]));
         Some(Card { found_dates, ..Card::of_production(dates)? })
     };
     results.cards = productions.iter().skip(after).take(ROWS).filter_map(card).collect();
@@ -240,7 +240,7 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
     results.paused = catalogue.paused;
     let is_all = !search.is_filtered() && !search.is_further() && results.tickets.is_empty();
     if let ([only], true) = (catalogue.entries.as_slice(), is_all) {
-        results.only_show = only.show.is_organised().then(|| only.show.id.clone());
+        results.only_show = only.show.is_organised().then(|| only.show.id.to_string());
     }
     Ok(results)
 }

@@ -29,16 +29,16 @@ pub fn takes_code(order: &Order) -> bool {
 
 /// Returns whether the discount with which a show was read lowers a line's price.
 fn is_lowered(show: &Show, line: &Line) -> bool {
-    let category = show.categories.iter().find(|category| category.id.parse().ok() == line.category.category_id);
+    let category = show.categories().iter().find(|category| Some(category.id) == line.category.category_id);
     let Some(category) = category.filter(|category| category.discounted_price.is_some()) else { return false };
-    let is_step = |name: &String| category.prices.iter().any(|named| named.is_step && named.name == *name);
+    let is_step = |name: &String| category.prices.iter().any(|named| named.is_step() && named.name == *name);
     line.category.price_name.as_ref().is_none_or(is_step)
 }
 
 /// Returns the route and the body that order the same tickets, at no higher price. Standing tickets cannot be named, so
 /// it asks for a number in each of their categories. Until the raise, so it does for the seats that come with them.
 fn same_tickets(visit: &Visit, show: &Show, order: &Order) -> (String, Value) {
-    let price = |line: &Line| line.price.plain(&show.currency);
+    let price = |line: &Line| line.price.plain(show.currency.code());
     let seat =
         |line: &Line| json!({ "ticketId": line.id, "maxPrice": price(line), "priceName": line.category.price_name });
     let is_named = |line: &&Line| line.seat.seat.is_some() && (visit.is_raised || order.has_seats());
@@ -48,11 +48,15 @@ fn same_tickets(visit: &Visit, show: &Show, order: &Order) -> (String, Value) {
         categories.entry(line.category.category_id).or_default().push(line);
     }
     let party = |(category, lines): (_, Vec<&Line>)| {
-        let dearest = lines.iter().copied().max_by_key(|line| line.price.minor_in(&show.currency));
+        let dearest = lines.iter().copied().max_by_key(|line| line.price.minor(show.currency));
         let names: Vec<_> = lines.iter().filter_map(|line| line.category.price_name.as_ref()).collect();
         json!({ "quantity": lines.len(), "categoryId": category, "maxPrice": dearest.map(price), "priceNames": names })
     };
-    placing::request(&show.id, seats.into_iter().map(seat).collect(), categories.into_iter().map(party).collect())
+    placing::request(
+        &show.id.to_string(),
+        seats.into_iter().map(seat).collect(),
+        categories.into_iter().map(party).collect(),
+    )
 }
 
 fn after_turn() -> PageError {
@@ -67,7 +71,7 @@ async fn order_again(visit: &Visit, order: &Order, form: &Form) -> Result<Respon
         return Ok(go(&format!("/orders/{}", order.id)));
     };
     // This comes first, because the show's pages remember a valid code.
-    let plain = Show::read(&visit.api, &show.to_string()).await?;
+    let plain = visit.api.show(show).await?;
     if order.is_open() && plain.closed.is_none() && Admission::read(visit, &plain).await.needs_pass {
         return Err(after_turn());
     }
@@ -77,7 +81,8 @@ async fn order_again(visit: &Visit, order: &Order, form: &Form) -> Result<Respon
     }
     if !order.tickets.iter().any(|line| is_lowered(&show, line)) {
         // The buyer chooses a price that the code opens on the show's page.
-        let opens_price = show.categories.iter().flat_map(|category| &category.prices).any(|named| named.needs_code);
+        let opens_price =
+            show.categories().iter().flat_map(|category| &category.prices).any(|named| named.needs_code());
         return match opens_price {
             true => {
                 Ok(go(&(show.path() + &query(&[(CODE, &code.valid), ("tickets", &order.tickets.len().to_string())]))))

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::shows::stock::Stock;
 use super::shows::stock_cache::StockCache;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{Show, Ticket};
+use crate::ui::views::Ticket;
 use crate::ui::visit::Visit;
 
 const SHOWN_MAX: usize = 3;
@@ -28,8 +28,7 @@ pub async fn found(visit: &Visit, to: &Ticket) -> Vec<Ticket> {
 }
 
 async fn stock(visit: &Visit, of: &Ticket) -> Option<Arc<Stock>> {
-    let show = of.seat.show_id?;
-    let show: Show = visit.api.get(format!("/api/shows/{show}")).uncounted().json().await.ok()?;
+    let show = visit.api.show_uncounted(of.seat.show_id?).await.ok()?;
     if show.is_organised() {
         return None;
     }

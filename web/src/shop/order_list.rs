@@ -10,7 +10,7 @@ use http::Uri;
 use crate::client::api::{cursor_of, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::views::{Order, Place, Waiting, WaitingExt};
+use crate::ui::views::{Order, Place, Waiting};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -92,7 +92,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         // The page works without the lines.
         false => visit.api.get("/api/line").json().await.unwrap_or_default(),
     };
-    let waiting = if further { Vec::new() } else { Waiting::all(&visit.api).await };
+    let waiting = if further { Vec::new() } else { visit.api.waiting_places().await };
     let (mut to_pay, mut upcoming, mut past) = (Vec::new(), Vec::new(), Vec::new());
     for order in response.json::<Vec<Order>>()? {
         match part(&order) {

@@ -29,7 +29,7 @@ use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::held::{Held, HeldExt};
+use crate::ui::held::Held;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Change, Order, Payment, Unchanged, event_page};
 use crate::ui::visit::{Visit, go};

@@ -1,15 +1,14 @@
 //! An organiser's own page: their name, logo, coming events and legal details.
 
 use askama::Template;
-use axum::extract::{Path, Query};
+use axum::extract::Path;
 use axum::response::Response;
 use holdfast_model::organisers::SellerView;
 use http::Uri;
-use serde::Deserialize;
 
 use super::catalogue::Catalogue;
 use super::shows::code::CODE;
-use crate::client::api::{encoded, query, read_or_stale};
+use crate::client::api::{encoded, parameter, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::Card;
@@ -28,11 +27,6 @@ struct OrganiserPage {
     is_cut: bool,
 }
 
-#[derive(Default, Deserialize)]
-struct CodeQuery {
-    code: String,
-}
-
 /// Returns a card whose links have this query.
 fn with_query(card: Card, query: &str) -> Card {
     let dates = card.dates.into_iter().map(|date| with_query(date, query)).collect();
@@ -46,7 +40,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let seller = read_or_stale(&visit.api, &format!("/api/organisers/{}", encoded(&id)), &[]).await?.json()?;
     let catalogue = Catalogue::of(&visit, &[("organiser", &id)]).await?;
     let productions = catalogue.productions("", "", "");
-    let Query(CodeQuery { code }) = Query::try_from_uri(&uri).unwrap_or_default();
+    let code = parameter(&uri, "code");
     let cards = productions.iter().take(CARDS_MAX).filter_map(|dates| Card::of_production(dates));
     ok(&OrganiserPage {
         chrome: Chrome::new(&visit, "home").paused(catalogue.paused),

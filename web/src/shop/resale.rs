@@ -36,10 +36,10 @@ pub struct ResaleOffers {
 
 /// Returns the cheapest offers of a show, as far as this node knows.
 pub async fn resale_offers(visit: &Visit, show: &Show) -> Result<ResaleOffers, PageError> {
-    if !show.may_have_resale_offers {
+    if show.resale_offers == Some(false) {
         return Ok(ResaleOffers::default());
     }
-    match read(visit, &show.id, &[("limit", ON_SHOW_PAGE)]).await {
+    match read(visit, &show.id.to_string(), &[("limit", ON_SHOW_PAGE)]).await {
         Ok(offers) => {
             Ok(ResaleOffers { more: offers.more.as_ref().map(|_| format!("{}/resale", offers.show)), ..offers })
         }

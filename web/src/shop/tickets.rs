@@ -20,7 +20,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::price::PriceText;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Change, Order, Place, Show, Standing, Ticket};
+use crate::ui::views::{Change, Order, Place, Ticket};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 
@@ -87,9 +87,9 @@ async fn has_price_rules(visit: &Visit, ticket: &Ticket) -> bool {
     if !ticket.is_available() || ticket.resale_of.is_some() {
         return false;
     }
-    let Ok(show) = Show::read(&visit.api, &show.to_string()).await else { return false };
-    let category = show.categories.iter().find(|category| category.id == *id);
-    category.is_none_or(|category| category.code_only || category.open_prices().any(|named| named.has_rules()))
+    let Ok(show) = visit.api.show(show).await else { return false };
+    let category = show.category(id);
+    category.is_none_or(|category| !category.sells_standard() || category.open_prices().any(|named| named.has_rules()))
 }
 
 async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> Result<TicketPage, PageError> {
@@ -105,7 +105,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
             order = own_order(visit, order_id).await.ok();
         }
         let found = visit.api.get(format!("{path}/line")).json::<Place>().await.ok();
-        place = found.filter(|place| place.status != Standing::Elsewhere);
+        place = found.filter(Place::is_in_line);
         let found = visit.api.get(format!("{path}/watch")).json::<Watching>().await;
         watching = found.is_ok_and(|found| found.watching);
     }

@@ -6,9 +6,9 @@ use axum::Router;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use holdfast_api::for_pages::{Colour, DEFAULT_SHOP_NAME};
+use holdfast_api::for_pages::Colour;
+use holdfast_model::branding::{BrandingView, DEFAULT_NAME};
 use http::{StatusCode, header};
-use serde::Deserialize;
 
 use super::cache::Cached;
 use super::state::Pages;
@@ -17,63 +17,17 @@ use crate::client::api::Api;
 /// How much darker, or in dark mode lighter, the accent is under the pointer, in percent.
 const HOVER_PERCENT: u16 = 25;
 
-#[derive(Clone, Deserialize)]
-pub struct Brand {
-    pub name: String,
-    pub logo: Option<Logo>,
-    pub accent: Option<Accent>,
-    /// The default first. Empty for a shop that is English.
-    #[serde(default)]
-    pub languages: Vec<String>,
-    #[serde(rename = "legalNoticeUrl")]
-    pub legal_notice_url: Option<String>,
-    #[serde(default)]
-    pub sellers: holdfast_model::organisers::SellersName,
-}
+pub type Brand = BrandingView;
 
-#[derive(Clone, Deserialize)]
-pub struct Logo {
-    pub url: String,
-    pub width: u32,
-    pub height: u32,
-}
-
-/// The shop's colour as `#rrggbb`, for each mode.
-#[derive(Clone, Deserialize)]
-pub struct Accent {
-    pub light: String,
-    pub dark: String,
-}
-
-impl Default for Brand {
-    fn default() -> Brand {
-        Brand {
-            name: DEFAULT_SHOP_NAME.into(),
-            logo: None,
-            accent: None,
-            languages: Vec::new(),
-            legal_notice_url: None,
-            sellers: Default::default(),
-        }
-    }
-}
-
-impl Brand {
-    /// Returns the brand from this node's cache. If it cannot be read, the previous one is used, so no page fails.
-    pub async fn current(pages: &Pages) -> Arc<Brand> {
-        let read = |last: Option<Arc<Brand>>| async move {
-            let api = Api::anonymous(pages.api.clone()).local();
-            let brand = api.get("/api/branding").json().await;
-            Ok(brand.unwrap_or_else(|_| last.as_deref().cloned().unwrap_or_default()))
-        };
-        pages.cache::<Cached<Brand>>().get(read).await.unwrap_or_default()
-    }
-
-    /// Returns the path of the stylesheet with the shop's colour. Pages may have no inline style.
-    pub fn stylesheet(&self) -> Option<String> {
-        let Accent { light, dark } = self.accent.as_ref()?;
-        Some(format!("/brand/{}-{}.css", light.trim_start_matches('#'), dark.trim_start_matches('#')))
-    }
+/// Returns the brand from this node's cache. If it cannot be read, the previous one is used, so no page fails.
+pub async fn current(pages: &Pages) -> Arc<Brand> {
+    let unnamed = || Brand { name: DEFAULT_NAME.into(), ..Brand::default() };
+    let read = |last: Option<Arc<Brand>>| async move {
+        let api = Api::anonymous(pages.api.clone()).local();
+        let brand = api.get("/api/branding").json().await;
+        Ok(brand.unwrap_or_else(|_| last.as_deref().cloned().unwrap_or_else(unnamed)))
+    };
+    pages.cache::<Cached<Brand>>().get(read).await.unwrap_or_else(|_| unnamed().into())
 }
 
 pub fn routes() -> Router {

@@ -103,7 +103,7 @@ impl Chrome {
 
     /// Returns a link for each of the shop's languages, if this page has several.
     pub fn language_links(&self) -> Vec<LanguageLink<'_>> {
-        let offered = &self.brand().languages;
+        let offered = self.brand().languages();
         let Some(current) = self.visit.api.language().filter(|_| offered.len() > 1) else { return Vec::new() };
         offered.iter().map(|tag| LanguageLink::new(safe_next(self.visit.page()), tag, current)).collect()
     }
@@ -177,8 +177,8 @@ pub fn ok(template: &impl Template) -> Result<Response, PageError> {
 
 /// Turns errors into pages, and adds the headers of every page. This is the pages' outermost middleware.
 pub async fn finish(State(pages): State<Pages>, mut request: Request, next: Next) -> Response {
-    let brand = Brand::current(&pages).await;
-    let offered = if pages.is_back_office(request.extensions()) { &[][..] } else { &brand.languages };
+    let brand = crate::ui::brand::current(&pages).await;
+    let offered = if pages.is_back_office(request.extensions()) { &[][..] } else { brand.languages() };
     let url = request.uri().path_and_query().filter(|_| request.method().is_safe());
     if let Some((page, cookie)) = url.and_then(|url| locale::picked(url.as_str(), offered)) {
         return ([(header::SET_COOKIE, cookie)], go(safe_next(&page))).into_response();

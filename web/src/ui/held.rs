@@ -1,14 +1,10 @@
 //! The tickets that a visitor holds, grouped by show.
 
-use holdfast_ledger::id::Id;
 use holdfast_ledger::show_times::RUNNING_MS;
-use holdfast_model::display;
 use holdfast_model::held::HeldView;
 use holdfast_model::orders::lines::{Counted, when_of};
-use holdfast_model::shows::PicturePaths;
 use holdfast_model::times::VenueTime;
 use holdfast_printing::{Code, CodeTooLong};
-use serde::Deserialize;
 
 use super::views::Seat;
 use crate::client::api::{Api, query};
@@ -25,75 +21,28 @@ const ORDERS_PER_REQUEST: &str = "20";
 /// A ticket as its holder sees it.
 pub type Held = HeldView<'static>;
 
-pub trait HeldExt {
-    /// Returns the name of the show, or else the title.
-    fn name(&self) -> &str;
-    /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
-    fn kind(&self) -> String;
-    /// Returns the id in the URL of the page that shows it: its show, or else its order.
-    fn key(&self) -> Id;
-    fn page(&self) -> String;
-    /// Returns whether `id` is the ticket's own, that of its order or that of its show.
-    fn is_named_by(&self, id: &str) -> bool;
-    /// Returns when it was used, in the venue's time zone.
-    fn admitted(&self) -> Option<VenueTime>;
-    /// Returns its QR code; `None` while it is listed. `site` is the URL of the pages.
-    fn qr_code(&self, site: &str) -> Result<Option<Code>, PageError>;
-    /// Returns the visitor's tickets, newest order first, and whether those are all. Only the first request counts
-    /// towards their rate limit, and only if `is_counted`. Each request has the parameters `options`.
-    async fn all(api: &Api, options: &[(&str, &str)], is_counted: bool) -> Result<(Vec<Held>, bool), PageError>;
+/// Returns its QR code; `None` while it is listed. `site` is the URL of the pages.
+pub fn qr_code(ticket: &Held, site: &str) -> Result<Option<Code>, PageError> {
+    let code = ticket.code.as_ref().or(ticket.token.as_ref()).map(|code| Code::of_ticket(site, code));
+    code.transpose().map_err(|CodeTooLong| PageError::ours())
 }
 
-impl HeldExt for Held {
-    fn name(&self) -> &str {
-        self.seat.event_name.as_deref().unwrap_or(&self.title)
-    }
-
-    fn kind(&self) -> String {
-        let place = [&self.seat.section, &self.seat.row, &self.seat.seat].map(Option::as_deref);
-        let kind = match &self.category.category_name {
-            Some(name) => display::category_kind(name, self.category.price_name.as_deref(), self.name(), place),
-            None => display::ticket_kind(&self.title, self.name(), place).into(),
-        };
-        display::kind_with_days(&kind, "", self.seat.admits.is_add_on())
-    }
-
-    fn key(&self) -> Id {
-        self.seat.show_id.map_or(self.order_id.0, |show| show.0)
-    }
-
-    fn page(&self) -> String {
-        format!("/my/tickets/{}", self.key())
-    }
-
-    fn is_named_by(&self, id: &str) -> bool {
-        id.parse().is_ok_and(|id| [self.key(), self.order_id.0, self.ticket_id.0].contains(&id))
-    }
-
-    fn admitted(&self) -> Option<VenueTime> {
-        Some(self.seat.at_venue(self.admitted_at.as_ref()?))
-    }
-
-    fn qr_code(&self, site: &str) -> Result<Option<Code>, PageError> {
-        let code = self.code.as_ref().or(self.token.as_ref()).map(|code| Code::of_ticket(site, code));
-        code.transpose().map_err(|CodeTooLong| PageError::ours())
-    }
-
-    async fn all(api: &Api, options: &[(&str, &str)], is_counted: bool) -> Result<(Vec<Held>, bool), PageError> {
-        let (mut tickets, mut cursor) = (Vec::new(), String::new());
-        for _ in 0..REQUESTS_MAX {
-            let asked = query(&[&[("limit", ORDERS_PER_REQUEST), ("cursor", cursor.as_str())], options].concat());
-            let request = api.get(format!("/api/users/me/tickets{asked}"));
-            let response = if is_counted && cursor.is_empty() { request } else { request.uncounted() }.send().await?;
-            tickets.extend(response.json::<Vec<Held>>()?);
-            match response.next_cursor() {
-                None => return Ok((tickets, true)),
-                Some(_) if tickets.len() >= TICKETS_MAX => break,
-                Some(next) => cursor = next,
-            }
+/// Returns the visitor's tickets, newest order first, and whether those are all. Only the first request counts
+/// towards their rate limit, and only if `is_counted`. Each request has the parameters `options`.
+pub async fn read_all(api: &Api, options: &[(&str, &str)], is_counted: bool) -> Result<(Vec<Held>, bool), PageError> {
+    let (mut tickets, mut cursor) = (Vec::new(), String::new());
+    for _ in 0..REQUESTS_MAX {
+        let asked = query(&[&[("limit", ORDERS_PER_REQUEST), ("cursor", cursor.as_str())], options].concat());
+        let request = api.get(format!("/api/users/me/tickets{asked}"));
+        let response = if is_counted && cursor.is_empty() { request } else { request.uncounted() }.send().await?;
+        tickets.extend(response.json::<Vec<Held>>()?);
+        match response.next_cursor() {
+            None => return Ok((tickets, true)),
+            Some(_) if tickets.len() >= TICKETS_MAX => break,
+            Some(next) => cursor = next,
         }
-        Ok((tickets, false))
     }
+    Ok((tickets, false))
 }
 
 /// The visitor's tickets for one show. There is at least one.
@@ -148,28 +97,6 @@ impl Group {
 
     pub fn has_passed(&self, now_ms: u64) -> bool {
         self.day_ms().is_some_and(|(_, until_ms)| until_ms <= now_ms)
-    }
-}
-
-/// What the pages of tickets need of a show.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct ShowFacts {
-    pub id: String,
-    pub name: String,
-    status: String,
-    pub organiser_id: Option<String>,
-    pub organiser_name: Option<String>,
-    pub picture: Option<PicturePaths>,
-}
-
-impl ShowFacts {
-    pub async fn read(api: &Api, id: &str) -> Result<ShowFacts, PageError> {
-        api.get(format!("/api/shows/{}", crate::client::api::encoded(id))).uncounted().json().await
-    }
-
-    pub fn is_cancelled(&self) -> bool {
-        self.status == "cancelled"
     }
 }
 

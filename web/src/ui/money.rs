@@ -1,46 +1,42 @@
 //! Formats amounts and counts for display.
 
+use std::borrow::Borrow;
 use std::collections::BTreeMap;
-use std::fmt;
 
 use holdfast_intake::price::Price;
 use holdfast_language::t;
 use holdfast_language::{Locale, Numbers};
 use holdfast_ledger::money::Currency;
+pub use holdfast_model::counts::{Count, Grouped};
 use holdfast_model::display;
-use serde::Deserialize;
 
 /// An amount as the API writes it: a JSON number with no more decimals than it needs.
 pub type Amount = holdfast_events::wire::Price;
 
-pub trait AmountExt {
+/// The pages' wording of a type that `holdfast_events` owns.
+pub trait AmountExt: Borrow<Amount> {
     /// Formats the amount with its currency: `$1,250.00`, `5,000 JPY`.
-    fn shown(&self, currency: &str) -> String;
-    /// Returns the exact price, or `None` if this is not a valid amount in the currency.
-    fn exact(&self, currency: &str) -> Option<Price>;
-    /// Returns the amount in the currency's minor units, or `None` if this is not a valid amount in the currency.
-    fn minor_in(&self, currency: &str) -> Option<u64>;
-    /// Formats the amount for a form's field, with the currency's decimals and nothing else: `1250.00`.
-    fn plain(&self, currency: &str) -> String;
-}
-
-impl AmountExt for Amount {
     fn shown(&self, currency: &str) -> String {
         shown(&self.plain(currency), currency)
     }
 
+    /// Returns the exact price, or `None` if this is not a valid amount in the currency.
     fn exact(&self, currency: &str) -> Option<Price> {
         Some(Price { minor: self.minor_in(currency)?, currency: currency.parse().ok()? })
     }
 
+    /// Returns the amount in the currency's minor units, or `None` if this is not a valid amount in the currency.
     fn minor_in(&self, currency: &str) -> Option<u64> {
-        self.minor(currency.parse().ok()?)
+        self.borrow().minor(currency.parse().ok()?)
     }
 
+    /// Formats the amount for a form's field, with the currency's decimals and nothing else: `1250.00`.
     fn plain(&self, currency: &str) -> String {
-        self.minor_in(currency).map_or_else(|| self.to_string(), |minor| digits(minor, currency))
+        self.minor_in(currency).map_or_else(|| self.borrow().to_string(), |minor| digits(minor, currency))
     }
 }
+
+impl AmountExt for Amount {}
 
 /// Formats an amount in the currency's smallest unit, in full: `$1,250.00`.
 pub fn of_minor(minor: u64, currency: &str) -> String {
@@ -84,39 +80,6 @@ pub fn digits(minor: u64, currency: &str) -> String {
 /// Digits with their currency and in groups: `$1,250.00`, `5,000 JPY`.
 pub fn shown(digits: &str, currency: &str) -> String {
     display::money(digits, currency)
-}
-
-/// A count that is displayed with digit grouping, unlike an identifier.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
-pub struct Count(pub u64);
-
-pub trait Grouped {
-    /// Returns the number as a [`Count`], for display.
-    fn grouped(&self) -> Count;
-}
-
-impl Grouped for u64 {
-    fn grouped(&self) -> Count {
-        Count(*self)
-    }
-}
-
-impl Grouped for u32 {
-    fn grouped(&self) -> Count {
-        Count((*self).into())
-    }
-}
-
-impl Grouped for usize {
-    fn grouped(&self) -> Count {
-        Count(*self as u64)
-    }
-}
-
-impl fmt::Display for Count {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Locale::current().numbers.format(&self.0.to_string()))
-    }
 }
 
 /// Formats an amount of a balance, which may be negative.

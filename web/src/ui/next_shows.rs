@@ -7,7 +7,7 @@ use std::sync::Arc;
 use holdfast_api::app::bounded_cache::BoundedCache;
 use holdfast_model::orders::lines::Counted;
 
-use super::held::{Group, Held, HeldExt};
+use super::held::{Group, read_all};
 use super::reminders::NextShow;
 use crate::client::api::Api;
 
@@ -32,7 +32,7 @@ impl NextShows {
         if let Some((_, shows)) = self.0.get(user).filter(|(until_ms, _)| now_ms < *until_ms) {
             return shows;
         }
-        let (tickets, _) = Held::all(api, &[("signed", "false")], false).await.unwrap_or_default();
+        let (tickets, _) = read_all(api, &[("signed", "false")], false).await.unwrap_or_default();
         self.note(user, &Group::all(tickets), now_ms)
     }
 

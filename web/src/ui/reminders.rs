@@ -10,7 +10,7 @@ use holdfast_language::{Message, message};
 use holdfast_model::orders::lines::Counted;
 use holdfast_model::times::countdown;
 
-use super::views::{Order, Place, Seat, Standing, Waiting, WaitingExt};
+use super::views::{Order, Place, Seat, Waiting};
 use crate::client::api::Api;
 
 /// Those of the newest orders that wait for payment.
@@ -71,13 +71,13 @@ impl Reminder {
     }
 
     fn of_place(place: &Place) -> Option<Reminder> {
-        let (sentence, left_s) = match place.status {
-            Standing::Offered if place.offer_s() > 0 => (message("page-your-turn-name"), Some(place.offer_s())),
-            Standing::Waiting => {
+        let (sentence, left_s) = match &*place.status {
+            "offered" if place.offer_s() > 0 => (message("page-your-turn-name"), Some(place.offer_s())),
+            "waiting" => {
                 let left_s = place.reserved_for_seconds.filter(|left_s| *left_s > 0);
                 (message("page-number-in-line").with("position", place.position()), left_s)
             }
-            Standing::Offered | Standing::Elsewhere => return None,
+            _ => return None,
         };
         let (name, page) = (named(&place.title, &place.seat), format!("/tickets/{}", place.ticket_id));
         Some(Reminder { sentence, name, page, left_s, is_due: place.is_offered() })
@@ -103,7 +103,7 @@ impl Reminders {
     /// Reads the visitor's reminders. Only an account `can_wait` in a list or a line.
     pub async fn read(api: &Api, can_wait: bool, shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
         // A turn moves from a waiting list to an order. Read in this order, it is never missed.
-        let parties = if can_wait { Waiting::all(api).await } else { Vec::new() };
+        let parties = if can_wait { api.waiting_places().await } else { Vec::new() };
         let orders: Vec<Order> = api.get(ORDERS).uncounted().json_or_default().await;
         let places: Vec<Place> = if can_wait { api.get(LINES).uncounted().json_or_default().await } else { Vec::new() };
         let mut all: Vec<Reminder> = orders.iter().filter_map(Reminder::of_order).collect();

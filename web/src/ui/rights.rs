@@ -43,8 +43,8 @@ impl Visit {
     }
 
     /// Lets the rest of the page work for this organiser, if the visitor has a choice.
-    pub fn work_for(&self, organiser: &str) {
-        self.api.act_for(self.api.organiser().and(organiser.parse().ok()));
+    pub fn work_for(&self, organiser: Option<UserId>) {
+        self.api.act_for(self.api.organiser().and(organiser));
     }
 
     /// Returns whether the visitor may do this for the organiser with this id.
@@ -55,17 +55,19 @@ impl Visit {
         self.is(organiser) || self.viewer.as_ref().is_some_and(|viewer| viewer.staff_of().iter().any(allows))
     }
 
+    /// Like [`Visit::may`], for the organiser of a show. An open show has none.
+    pub fn may_for(&self, organiser: Option<UserId>, permission: Permission) -> bool {
+        organiser.is_some_and(|organiser| self.may(&organiser.to_string(), permission))
+    }
+
     /// Fails unless the visitor may do this for the organiser, for whom the page then works.
     /// `None` is an open show, which has none.
-    pub fn check(&self, organiser: Option<&str>, permission: Permission) -> Result<(), PageError> {
-        match organiser {
-            Some(organiser) if self.may(organiser, permission) => {
-                self.work_for(organiser);
-                Ok(())
-            }
-            Some(organiser) if self.may(organiser, Permission::View) => Err(PageError::forbidden()),
-            _ => Err(PageError::not_owner()),
+    pub fn check(&self, organiser: Option<UserId>, permission: Permission) -> Result<(), PageError> {
+        if self.may_for(organiser, permission) {
+            self.work_for(organiser);
+            return Ok(());
         }
+        Err(if self.may_for(organiser, Permission::View) { PageError::forbidden() } else { PageError::not_owner() })
     }
 
     /// Fails unless the visitor can create a show or list a ticket.
@@ -82,21 +84,21 @@ impl Visit {
 impl Chrome {
     /// Returns whether pages lead to the forms for loose tickets. A closed shop sells its organisers' events.
     pub fn offers_loose_tickets(&self) -> bool {
-        self.offers_selling() && self.brand().sellers == SellersName::Anybody
+        self.offers_selling() && self.brand().sellers != Some(SellersName::Approved)
     }
 
     /// Returns whether pages offer to create a show or to list a ticket.
     pub fn offers_selling(&self) -> bool {
         match self.account() {
             Some(viewer) => viewer.is_allowed_to_sell() && self.visit.may_here(Permission::Shows),
-            None => self.brand().sellers == SellersName::Anybody,
+            None => self.brand().sellers != Some(SellersName::Approved),
         }
     }
 
     /// Returns whether the visitor has a use for the sellers' pages.
     pub fn has_listings(&self) -> bool {
         let selling = self.account().and_then(|viewer| viewer.selling.as_ref());
-        let is_approved = self.offers_selling() && self.brand().sellers == SellersName::Approved;
+        let is_approved = self.offers_selling() && self.brand().sellers == Some(SellersName::Approved);
         is_approved || selling.is_some_and(|it| it.has_listings || !it.staff_of.is_empty())
     }
 

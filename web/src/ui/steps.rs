@@ -30,13 +30,13 @@ pub struct Steps {
 impl Steps {
     pub fn of(show: &Show, category: &Category) -> Option<Steps> {
         category.current_prices().next()?.name.as_ref()?;
-        let steps = category.current.iter().map(|current| Step {
-            price: current.price.plain(&show.currency),
+        let steps = category.price_steps().map(|current| Step {
+            price: current.price.plain(show.currency.code()),
             name: current.name.as_deref().map(String::from),
             left: current.left,
         });
         let value = serde_json::to_string(&steps.collect::<Vec<_>>()).expect("steps have a JSON form");
-        Some(Steps { category_id: category.id.clone(), field: format!("{STEPS}{}", category.id), value })
+        Some(Steps { category_id: category.id.to_string(), field: format!("{STEPS}{}", category.id), value })
     }
 }
 
@@ -47,7 +47,7 @@ pub fn amounts(show: &Show, category: &Category) -> String {
     if prices.is_empty() {
         prices.push(&category.price);
     }
-    let minor = prices.into_iter().map(|price| price.minor_in(&show.currency).unwrap_or_default().to_string());
+    let minor = prices.into_iter().map(|price| price.minor(show.currency).unwrap_or_default().to_string());
     minor.collect::<Vec<_>>().join(" ")
 }
 

@@ -33,42 +33,28 @@ fn message(code: &str) -> String {
     }
 }
 
-pub trait HeldActionsExt {
-    /// Returns why the ticket cannot be sent, as a sentence.
-    fn why_not_send(&self) -> Option<String>;
-    /// Returns why the ticket cannot be resold, as a sentence.
-    fn why_not_resell(&self, now_ms: u64) -> Option<String>;
-    /// Returns whether to link to the resale. A capture takes moments, so the link is there right after the purchase.
-    fn offers_resale(&self) -> bool;
-    /// Returns the sentence that stands in place of a missing link, unless the reason is obvious.
-    fn note(&self, now_ms: u64) -> Option<String>;
+/// Returns why the ticket cannot be sent, as a sentence.
+pub fn why_not_send(ticket: &Held) -> Option<String> {
+    ticket.cannot_send.as_deref().map(message)
 }
 
-impl HeldActionsExt for Held {
-    fn why_not_send(&self) -> Option<String> {
-        self.cannot_send.as_deref().map(message)
-    }
+/// Returns why the ticket cannot be resold, as a sentence.
+pub fn why_not_resell(ticket: &Held, now_ms: u64) -> Option<String> {
+    let code = ticket.cannot_resell.as_deref()?;
+    // The obstacle's own message is about the whole event, and about transfers too.
+    Some(match code == Obstacle::Closed.code() && ticket.cannot_send.is_none() {
+        true if days_are_over(&ticket.seat.admits.day_times, now_ms) => t!("transfer-last-day-is-over").into(),
+        true => t!("transfer-resale-has-ended").into(),
+        false => message(code),
+    })
+}
 
-    fn why_not_resell(&self, now_ms: u64) -> Option<String> {
-        let code = self.cannot_resell.as_deref()?;
-        // The obstacle's own message is about the whole event, and about transfers too.
-        Some(match code == Obstacle::Closed.code() && self.cannot_send.is_none() {
-            true if days_are_over(&self.seat.admits.day_times, now_ms) => t!("transfer-last-day-is-over").into(),
-            true => t!("transfer-resale-has-ended").into(),
-            false => message(code),
-        })
-    }
-
-    fn offers_resale(&self) -> bool {
-        self.cannot_resell.as_deref().is_none_or(|code| code == Obstacle::NotCaptured.code())
-    }
-
-    fn note(&self, now_ms: u64) -> Option<String> {
-        let is_plain =
-            |code: &str| [Obstacle::Admitted.code(), Obstacle::NothingPaid.code()].contains(&code) || self.received;
-        let is_needed = self.cannot_resell.as_deref().is_some_and(|code| !self.offers_resale() && !is_plain(code));
-        self.why_not_resell(now_ms).filter(|_| is_needed)
-    }
+/// Returns the sentence that stands in place of a missing link, unless the reason is obvious.
+pub fn note(ticket: &Held, now_ms: u64) -> Option<String> {
+    let is_plain =
+        |code: &str| [Obstacle::Admitted.code(), Obstacle::NothingPaid.code()].contains(&code) || ticket.received;
+    let is_needed = ticket.cannot_resell.as_deref().is_some_and(|code| !ticket.offers_resale() && !is_plain(code));
+    why_not_resell(ticket, now_ms).filter(|_| is_needed)
 }
 
 #[cfg(test)]
@@ -88,7 +74,7 @@ mod tests {
             "ticketId": "t", "orderNumber": "1", "title": "Friday", "cannotResell": "transfer_closed",
             "days": [1], "dayTimes": [day],
         }));
-        assert_eq!(ticket.note(999).unwrap(), "This ticket can no longer be resold.");
-        assert_eq!(ticket.note(1_000).unwrap(), "This ticket’s last day is over, so it can no longer be resold.");
+        assert_eq!(note(&ticket, 999).unwrap(), "This ticket can no longer be resold.");
+        assert_eq!(note(&ticket, 1_000).unwrap(), "This ticket’s last day is over, so it can no longer be resold.");
     }
 }

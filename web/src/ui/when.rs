@@ -1,75 +1,60 @@
 //! Times as people read them. Times of an event are in the time zone of its venue. All others are shown in UTC, and the
 //! page's script converts them to local time.
 
+use std::borrow::Borrow;
+
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_intake::moment;
 use holdfast_language::DateStyle;
-use holdfast_language::t;
+pub use holdfast_model::times::duration;
 use holdfast_model::times::{VenueTime, clock_in_utc, full_in_utc, in_utc};
 
 /// An RFC 3339 time of the API: UTC, to the millisecond.
 pub type Moment = Rfc3339;
 
-pub trait MomentExt {
-    fn iso(&self) -> &str;
-    /// `22 Nov 2026`
-    fn day(&self) -> String;
-    /// `Nov 2026`
-    fn month(&self) -> String;
-    /// `16:25 UTC`
-    fn clock(&self) -> String;
-    /// `22 Nov 2026, 16:25 UTC`
-    fn full(&self) -> String;
-    /// `2026-11-22T16:25Z`, as a URL names it.
-    fn minute(&self) -> Option<String>;
-    /// Returns the time in milliseconds since the Unix epoch.
-    fn ms(&self) -> Option<u64>;
-    /// Returns the time in the named zone, or in UTC if none is named.
-    fn at_venue(&self, zone: Option<&str>) -> VenueTime;
-}
-
-impl MomentExt for Moment {
+/// The pages' wording of a type that `holdfast_events` owns.
+pub trait MomentExt: Borrow<Moment> {
     fn iso(&self) -> &str {
-        self.as_str()
+        self.borrow().as_str()
     }
 
+    /// `22 Nov 2026`
     fn day(&self) -> String {
-        in_utc(self, DateStyle::DayMonthYear)
+        in_utc(self.borrow(), DateStyle::DayMonthYear)
     }
 
+    /// `Nov 2026`
     fn month(&self) -> String {
-        in_utc(self, DateStyle::MonthYear)
+        in_utc(self.borrow(), DateStyle::MonthYear)
     }
 
+    /// `16:25 UTC`
     fn clock(&self) -> String {
-        clock_in_utc(self)
+        clock_in_utc(self.borrow())
     }
 
+    /// `22 Nov 2026, 16:25 UTC`
     fn full(&self) -> String {
-        full_in_utc(self)
+        full_in_utc(self.borrow())
     }
 
+    /// `2026-11-22T16:25Z`, as a URL names it.
     fn minute(&self) -> Option<String> {
         Some(format!("{}Z", self.iso().get(..16)?))
     }
 
+    /// Returns the time in milliseconds since the Unix epoch.
     fn ms(&self) -> Option<u64> {
         moment::read(self.iso(), moment::Expected::default()).ok()
     }
 
+    /// Returns the time in the named zone, or in UTC if none is named.
     fn at_venue(&self, zone: Option<&str>) -> VenueTime {
-        VenueTime::of(self, zone)
+        VenueTime::of(self.borrow(), zone)
     }
 }
 
-/// Formats a duration in words: `45 seconds`, `2 minutes`, `3 hours`.
-pub fn duration(seconds: u64) -> String {
-    match seconds {
-        0..=90 => t!("count-seconds", count = seconds),
-        91..=5_400 => t!("count-minutes", count = seconds.div_ceil(60)),
-        _ => t!("count-hours", count = seconds.div_ceil(3_600)),
-    }
-}
+impl MomentExt for Moment {}
 
 #[cfg(test)]
 mod tests {

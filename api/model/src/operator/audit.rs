@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// One action of an operator, or of an organiser's staff.
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = AuditRow)]
 #[serde(rename_all = "camelCase")]
@@ -21,9 +22,9 @@ pub struct AuditView {
     pub time: Rfc3339,
     /// A user's id, or `service:` and its name, or `certificate:` and its SHA-256, or `gate:` and its id; `null` for the
     /// cluster itself and for work on its machines.
+    #[serialize_always]
     pub actor: Option<String>,
     /// The current address of the user who acted, unless it was erased.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub actor_email: Option<String>,
     pub action: Cow<'static, str>,
     /// `cluster`, `user`, `show`, `order`, `ticket`, `webhook`, `key` or `node`.
@@ -31,10 +32,8 @@ pub struct AuditView {
     /// The id of the changed entity.
     pub subject: String,
     /// The current address of a user, or the name of a show or ticket.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub subject_name: Option<String>,
     /// Absent for other actions, and in rows from before cluster version 12.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub values: Option<AuditValues>,
     /// The SHA-256 of the row and the previous hash: 64 hex digits.
     pub hash: String,

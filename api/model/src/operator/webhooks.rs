@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use holdfast_events::wire::Time as Moment;
 use holdfast_events::wire::shapes::{EntityId, Time};
-use holdfast_events::wire::time::Rfc3339;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::id::{UserId, WebhookId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -54,4 +54,34 @@ pub struct LastAnswer {
     pub status: Option<u16>,
     /// Why there was no response.
     pub error: Option<String>,
+}
+
+impl LastAnswer {
+    pub fn time(&self) -> Rfc3339 {
+        rfc3339(self.at.ms)
+    }
+
+    pub fn is_good(&self) -> bool {
+        self.status.is_some_and(|status| (200..300).contains(&status))
+    }
+
+    /// Returns the response in words.
+    pub fn label(&self) -> String {
+        match (self.status, &self.error) {
+            (Some(status), _) if self.is_good() => format!("Accepted ({status})"),
+            (Some(status), _) => format!("Rejected ({status})"),
+            (None, Some(error)) => format!("No response: {error}"),
+            (None, None) => "No response".into(),
+        }
+    }
+}
+
+impl WebhookView<'_> {
+    pub fn events(&self) -> String {
+        if self.event_types.is_empty() { "All events".into() } else { self.event_types.join(", ") }
+    }
+
+    pub fn missed(&self) -> u64 {
+        self.missed.unwrap_or_default()
+    }
 }

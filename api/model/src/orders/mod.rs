@@ -55,21 +55,19 @@ impl From<OrderNews> for EmailKind {
 #[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = OrderLine)]
+#[serde(rename_all = "camelCase")]
 pub struct LineView<'a> {
     #[schema(value_type = EntityId)]
     pub id: TicketId,
     pub title: Cow<'a, str>,
     pub price: Price,
     /// The price before its discount. Present with `discount`.
-    #[serde(rename = "priceBefore")]
     pub price_before: Option<Price>,
     /// The name of the discount that has lowered `price`.
     pub discount: Option<Cow<'a, str>>,
     /// For staff who may list the organiser's discounts: the code that has lowered `price`.
-    #[serde(rename = "discountCode")]
     pub discount_code: Option<Cow<'a, str>>,
     /// The ticket's own name, if its show asks for one. After a transfer, only the show's staff get it.
-    #[serde(rename = "holderName")]
     pub holder_name: Option<Cow<'a, str>>,
     pub version: u64,
     #[serde(flatten)]
@@ -81,7 +79,7 @@ pub struct LineView<'a> {
     pub was: Option<SeenTicket<'a>>,
     /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund,
     /// unless the ticket has `sentAt`.
-    #[serde(rename = "changedAfterSale", default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub changed_after_sale: bool,
     /// `transferred`, `listed` or `resold`, if the payer has transferred the ticket, listed it for resale or resold it.
@@ -91,43 +89,38 @@ pub struct LineView<'a> {
     #[schema(value_type = Option<bool>)]
     pub resale: bool,
     /// The deadline for a refund on request. Present after the show was moved, while the payer holds the ticket.
-    #[serde(rename = "refundableUntil")]
     pub refundable_until: Option<Rfc3339>,
     /// Present and true if its show is cancelled.
-    #[serde(rename = "showCancelled", default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub show_cancelled: bool,
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub refund: Option<TicketRefund>,
     /// The part of the price that can still be refunded. Present if the order has a completed or pending refund.
     pub refundable: Option<Price>,
     /// When the holder was admitted.
-    #[serde(rename = "admittedAt")]
     pub admitted_at: Option<Rfc3339>,
     /// The gate that admitted the holder, if it has a name.
     pub gate: Option<Cow<'a, str>>,
     /// For the show's staff: present and true if a refund leaves the seat off sale, until they put it on sale again.
-    #[serde(rename = "offSale", default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub off_sale: bool,
     /// For a sold ticket that its seller sends: the time at which it is refunded, unless it was sent.
-    #[serde(rename = "sendBy")]
     pub send_by: Option<Rfc3339>,
     /// The time at which the seller has marked it as sent.
-    #[serde(rename = "sentAt")]
     pub sent_at: Option<Rfc3339>,
     /// The seller who sends it.
-    #[serde(rename = "sellerId")]
     #[schema(value_type = Option<EntityId>)]
     pub seller_id: Option<UserId>,
     /// Present and true if it is not sent, and its seller is banned or erased. It is refunded at `sendBy`.
-    #[serde(rename = "sellerGone", default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub seller_gone: bool,
     /// Present while its seller is not asked to send it. `sendBy` does not apply then, and is renewed afterwards.
-    #[serde(rename = "deliveryWaitsFor")]
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub delivery_waits_for: Option<DeliveryHoldName>,
     /// For a loose ticket whose refund was refused: the time from which its payer can ask again.
-    #[serde(rename = "refusedUntil")]
     pub refused_until: Option<Rfc3339>,
 }
 
@@ -166,7 +159,7 @@ pub struct OrderView<'a> {
     pub awaits_capture: bool,
     /// For the show's staff: the emails that the buyer has not got because of the daily limit of sellers without approval.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
+    #[serde(deserialize_with = "crate::unknown::list")]
     pub withheld_emails: Vec<EmailKind>,
     /// For the show's staff and for operators: present and true if the mail server has rejected an email about the order
     /// to the buyer's present address.
@@ -197,15 +190,16 @@ pub struct OrderView<'a> {
     pub extensions_left: u32,
     pub server_time: Rfc3339,
     #[schema(value_type = Option<statuses::CancelReason>)]
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub reason: Option<types::CancelReason>,
     #[schema(value_type = Option<EntityId>)]
     pub payment_id: Option<PaymentId>,
     /// `true` if the order has ended, and one of its payments may still take money, or has taken some that goes back.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub may_be_charged: bool,
     /// Present if staff have issued or confirmed the order. It then has no payment.
     #[schema(value_type = Option<choices::IssueMethod>)]
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub method: Option<holdfast_events::wire::refunds::IssueMethod>,
     /// Present and true if staff have placed the order as a hold.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -18,7 +18,7 @@ use crate::routes::refund_part::RefundBody;
 use crate::routes::refund_requests::{ReasonBody, ticket_ids};
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, path_id, request};
+use crate::wire::fields::{FieldErrors, path_id, request};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
 pub(super) fn ids(PathTexts(show, order): &PathTexts) -> Result<(ShowId, OrderId), ApiError> {
@@ -129,8 +129,6 @@ request! {
     }
 }
 
-impl Members for RelistBody<'_> {}
-
 /// `POST /api/shows/:id/orders/:orderId/relist`: puts refunded seats on sale again. A seat whose refund is in
 /// progress follows when the money has arrived. For the organiser and managers.
 #[utoipa::path(
@@ -162,8 +160,6 @@ request! {
         email: Required<String>,
     }
 }
-
-impl Members for BuyerEmailBody<'_> {}
 
 /// `PUT /api/shows/:id/orders/:orderId/email`: sets or corrects the address of an order that was bought as a guest, also
 /// after an account has received it, and sends its tickets there. A correction replaces the codes, and the old address

@@ -41,7 +41,7 @@ use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::routes::orders;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, filled, path_id, request};
+use crate::wire::fields::{self, FieldErrors, filled, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{Amount, IdempotencyParam, Problem, Time};
 
@@ -60,8 +60,6 @@ request! {
         pay_by: Option<Time>,
     }
 }
-
-impl Members for RequestBody<'_> {}
 
 /// `POST /api/orders/:id/bank-transfer`: lets a lock wait for a transfer to the organiser's account, and emails the
 /// payment request. Its buyer sends it, or the show's staff for a hold. A repeated request changes nothing, unless staff
@@ -253,8 +251,6 @@ request! {
         expected: Option<ExpectedBody>,
     }
 }
-
-impl Members for MoneyBody<'_> {}
 
 /// `POST /api/shows/:id/orders/:orderId/received`: records money that has arrived for an ended bank transfer, and so has
 /// to go back. The buyer is notified, and the order is among the repayments that are due until it is sent to `…/repaid`.

@@ -17,7 +17,7 @@ use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::routes::orders::owned;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id, request};
 use crate::wire::headers::{marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
@@ -32,8 +32,6 @@ request! {
         name: Change<String>,
     }
 }
-
-impl Members for NameBody<'_> {}
 
 /// Reads the member `name`, which may be empty.
 pub fn read_name(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {

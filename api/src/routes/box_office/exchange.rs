@@ -16,7 +16,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Limited, PathTexts, address_quota, idempotency};
 use crate::routes::refund_requests::ticket_ids;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, request};
+use crate::wire::fields::{self, FieldErrors, request};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
 const ONE_SEAT_EACH: &str = "Choose one new seat for each ticket";
@@ -34,8 +34,6 @@ request! {
     }
 }
 
-impl Members for ExchangeBody<'_> {}
-
 request! {
     /// The new tickets: either `ticketIds` or `categoryId`.
     #[schema(as = ExchangeTarget)]
@@ -49,8 +47,6 @@ request! {
         category_id: Option<EntityId>,
     }
 }
-
-impl Members for TargetBody<'_> {}
 
 impl TargetBody<'_> {
     fn read(&self, quantity: usize, errors: &mut FieldErrors) -> Option<(ShowId, ExchangeStock)> {

@@ -22,7 +22,7 @@ use crate::extract::{Limited, PathText, address_quota, idempotency, language};
 use crate::routes::price_codes::read_code;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::located;
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
@@ -73,8 +73,6 @@ request! {
     }
 }
 
-impl Members for IssueBody<'_> {}
-
 request! {
     /// Issued tickets at one price. The members are those of the order itself.
     #[schema(as = IssuePart)]
@@ -88,8 +86,6 @@ request! {
         price: Option<Amount>,
     }
 }
-
-impl Members for PartBody<'_> {}
 
 fn read_part(part: PartBody, errors: &mut FieldErrors) -> Option<Vec<IssueItem>> {
     let price_name = errors.optional(part.price_name, fields::text, "priceName", "Must be a string").map(String::from);

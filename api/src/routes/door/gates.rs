@@ -2,18 +2,16 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Gate, GateFields, GateSecret, Permission};
-use holdfast_ledger::id::{CategoryId, GateId, ShowId};
+use holdfast_ledger::id::{GateId, ShowId};
 use holdfast_ledger::limits::{CATEGORIES_PER_SHOW_MAX, GATE_CHARS_MAX};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query::{self, Cursor, Page};
-use holdfast_model::gates::ComingGate;
+use holdfast_model::gates::{ComingGate, GateView};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use super::entry_window;
 use super::staff::Credentials;
@@ -23,7 +21,7 @@ use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, PathTexts, acting, gate_token, idempotency, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem};
 
@@ -38,8 +36,6 @@ request! {
         category_ids: Option<Vec<EntityId>>,
     }
 }
-
-impl Members for GateBody<'_> {}
 
 impl GateBody<'_> {
     fn read(&self) -> Result<(String, GateFields), ApiError> {
@@ -56,46 +52,19 @@ impl GateBody<'_> {
     }
 }
 
-/// A gate of a show.
-#[serde_with::skip_serializing_none]
-#[derive(Serialize, ToSchema)]
-#[schema(as = Gate)]
-#[serde(rename_all = "camelCase")]
-struct GateView<'a> {
-    #[schema(value_type = EntityId)]
-    id: GateId,
-    name: &'a str,
-    /// Absent if it admits all categories but add-ons.
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    category_ids: Option<&'a [CategoryId]>,
-    /// The value of the `Gate-Token` header. Absent once the gate is revoked or replaced, like `url`.
-    token: Option<String>,
-    /// The link to the gate's page, for its staff.
-    url: Option<String>,
-    /// The number of holders admitted at this gate.
-    admitted: u32,
-    created_at: Rfc3339,
-    revoked_at: Option<Rfc3339>,
-    /// The gate that has replaced it at `revokedAt`. While this is present, its link still uploads scans.
-    #[schema(value_type = Option<EntityId>)]
-    replaced_by: Option<GateId>,
-}
-
-impl<'a> GateView<'a> {
-    fn new(app: &App, id: GateId, gate: &'a Gate) -> GateView<'a> {
-        let token = gate.revoked_ms.is_none().then(|| gate_token::token(id, gate));
-        let site = &app.shop().public_url;
-        GateView {
-            id,
-            name: &gate.name,
-            category_ids: gate.tagged.categories.as_deref(),
-            url: token.as_ref().map(|token| format!("{site}/gates/{}/{token}", gate.door.show)),
-            token,
-            admitted: gate.admitted,
-            created_at: rfc3339(gate.created_ms),
-            revoked_at: gate.revoked_ms.map(rfc3339),
-            replaced_by: gate.tagged.successor,
-        }
+fn gate_view<'a>(app: &App, id: GateId, gate: &'a Gate) -> GateView<'a> {
+    let token = gate.revoked_ms.is_none().then(|| gate_token::token(id, gate));
+    let site = &app.shop().public_url;
+    GateView {
+        id,
+        name: gate.name.as_str().into(),
+        category_ids: gate.tagged.categories.clone(),
+        url: token.as_ref().map(|token| format!("{site}/gates/{}/{token}", gate.door.show)),
+        token,
+        admitted: gate.admitted,
+        created_at: rfc3339(gate.created_ms),
+        revoked_at: gate.revoked_ms.map(rfc3339),
+        replaced_by: gate.tagged.successor,
     }
 }
 
@@ -134,7 +103,7 @@ async fn created(app: &App, done: Done) -> Result<Response, ApiError> {
     let Reply::Gate { gate: id } = done.reply else { unreachable!("creating a gate replies with its id") };
     let seen = app.read_own(done.index, |state| query::gate(state, id)).await?;
     let gate = seen.value.ok_or_else(|| ApiError::not_found("gate_not_found").log_index(seen.index))?;
-    Ok(marked(json(StatusCode::CREATED, &GateView::new(app, id, &gate), seen.index), done.replayed))
+    Ok(marked(json(StatusCode::CREATED, &gate_view(app, id, &gate), seen.index), done.replayed))
 }
 
 /// `GET /api/shows/:id/gates`: returns the caller's gates of a show, oldest first, with the revoked ones.
@@ -152,7 +121,7 @@ pub async fn list(
     acting::seller_in(&app, &caller, path_id(&id, "id")?, Permission::Shows, Consistency::Linearizable).await?;
     let door = Credentials::Session(Ok(caller)).check(&app, &id).await?.door;
     let seen = listing.read_long(&app, |state, after, limit| query::gates(state, door, after, limit)).await?;
-    Ok(listing.respond(&seen, |(id, gate)| GateView::new(&app, *id, gate)))
+    Ok(listing.respond(&seen, |(id, gate)| gate_view(&app, *id, gate)))
 }
 
 /// `GET /api/organisers/me/gates`: returns the working gates of all shows that are neither over nor cancelled, the

@@ -71,7 +71,6 @@ struct DoorView<'a> {
     admits_until: Rfc3339,
     /// The days of a show that lasts more than 24 hours. Outside its `days`, the scan of a ticket needs `anyDay`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     day_times: Vec<DayView>,
     /// The issuer that codes are signed for.
     issuer: &'a str,
@@ -188,7 +187,6 @@ struct GuestView {
     discount_code: Option<String>,
     /// In a show of several days: the admissions of all days, the oldest first. `admittedAt` is only that of today.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     admissions: Vec<DayAdmission>,
 }
 

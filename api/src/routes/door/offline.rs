@@ -24,7 +24,7 @@ use crate::extract::paging::Paging;
 use crate::extract::{PageQuery, PathText};
 use crate::routes::signed_ticket::check::Rejection;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, request};
+use crate::wire::fields::{self, FieldErrors, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, Time};
 
@@ -36,8 +36,6 @@ request! {
         scans: Required<Vec<OfflineScanBody>>,
     }
 }
-
-impl Members for UploadBody<'_> {}
 
 request! {
     /// A scan of a code that was on the door's list.
@@ -52,8 +50,6 @@ request! {
         scanned_at: Required<Time>,
     }
 }
-
-impl Members for OfflineScanBody<'_> {}
 
 fn read_scan(sent: OfflineScanBody, errors: &mut FieldErrors) -> Option<OfflineScan> {
     let id = scan_id(errors, sent.scan_id);

@@ -27,7 +27,7 @@ use crate::extract::body::JsonBody;
 use crate::routes::admission::would_admit;
 use crate::routes::signed_ticket::check::{self, Rejection};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
+use crate::wire::fields::{self, FieldErrors, Raw, request};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{EntityId, Problem};
 
@@ -64,8 +64,6 @@ request! {
         any_day: Option<bool>,
     }
 }
-
-impl Members for ScanBody<'_> {}
 
 enum Shown {
     Text(String),
@@ -210,8 +208,6 @@ request! {
         scan_id: Option<String>,
     }
 }
-
-impl Members for UndoBody<'_> {}
 
 impl UndoBody<'_> {
     fn read(&self) -> Result<(TicketId, Option<u64>), ApiError> {

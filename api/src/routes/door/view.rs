@@ -45,11 +45,9 @@ pub struct DoorTicket {
     name: Option<String>,
     /// Its holder's answers to the questions with `atDoor`. On the guest list, staff who may find orders get all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     answers: Vec<GuestAnswer>,
     /// The valid add-ons among the first 200 tickets that its holder has for the show. Absent for an add-on.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     add_ons: Vec<HeldAddOn>,
     section: Option<String>,
     row: Option<String>,

@@ -5,53 +5,40 @@ use holdfast_ledger::command::{Command, Seen, Wanted, WantedSeat};
 use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::money::Decimal;
-use serde::Deserialize;
 use serde_json::value::RawValue;
-use utoipa::ToSchema;
 
 use crate::routes::price_codes::read_code;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
+use crate::wire::fields::{self, FieldErrors, Raw, request};
 use crate::wire::shapes::{Amount, EntityId};
 
 /// The original application's message.
 const BAD_TICKET_ID: &str = "TicketId must be provided";
 
-/// The tickets to order: either `ticketId` with the price or version that the buyer saw, or a list of such objects in
-/// `tickets`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewOrder, example = json!({"ticketId": "000000000000000100000000", "max_price": 20}))]
-pub struct PlaceBody<'a> {
-    #[serde(borrow, rename = "ticketId")]
-    #[schema(value_type = Option<EntityId>)]
-    ticket_id: Raw<'a>,
-    #[schema(value_type = Option<Amount>)]
-    price: Raw<'a>,
-    #[serde(borrow, alias = "maxPrice")]
-    #[schema(value_type = Option<Amount>)]
-    max_price: Raw<'a>,
-    #[schema(value_type = Option<u64>)]
-    version: Raw<'a>,
-    /// One of the named prices of the seat's category, in an organised show.
-    #[serde(borrow, rename = "priceName")]
-    #[schema(value_type = Option<String>)]
-    price_name: Raw<'a>,
-    #[serde(borrow, default)]
-    #[schema(value_type = Option<Vec<PlaceLine>>)]
-    tickets: Option<Vec<&'a RawValue>>,
-    /// The code of a discount, or of the named prices that need one.
-    #[schema(value_type = Option<String>)]
-    code: Raw<'a>,
-    /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
-    /// whose payment is in progress stays too.
-    #[schema(value_type = Option<bool>)]
-    replace: Raw<'a>,
-    /// `false`: an order whose total is 0 stays locked until `POST /api/payments` confirms it.
-    #[schema(value_type = Option<bool>)]
-    confirm: Raw<'a>,
+request! {
+    /// The tickets to order: either `ticketId` with the price or version that the buyer saw, or a list of such objects in
+    /// `tickets`.
+    #[schema(as = NewOrder, example = json!({"ticketId": "000000000000000100000000", "max_price": 20}))]
+    pub struct PlaceBody<'a> {
+        #[serde(rename = "ticketId")]
+        ticket_id: Option<EntityId>,
+        price: Option<Amount>,
+        #[serde(alias = "maxPrice")]
+        max_price: Option<Amount>,
+        version: Option<u64>,
+        /// One of the named prices of the seat's category, in an organised show.
+        #[serde(rename = "priceName")]
+        price_name: Option<String>,
+        tickets: Option<Vec<PlaceLine>> as Option<Vec<&'a RawValue>>,
+        /// The code of a discount, or of the named prices that need one.
+        code: Option<String>,
+        /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
+        /// whose payment is in progress stays too.
+        replace: Option<bool>,
+        /// `false`: an order whose total is 0 stays locked until `POST /api/payments` confirms it.
+        confirm: Option<bool>,
+    }
 }
-
-impl Members for PlaceBody<'_> {}
 
 request! {
     #[schema(as = NewOrderLine)]
@@ -67,8 +54,6 @@ request! {
         price_name: Option<String>,
     }
 }
-
-impl Members for PlaceLine<'_> {}
 
 impl PlaceLine<'_> {
     /// Parses one element of `tickets`.

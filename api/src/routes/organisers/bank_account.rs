@@ -18,7 +18,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{acting, idempotency};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, request};
+use crate::wire::fields::{self, FieldErrors, Raw, filled, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
@@ -33,10 +33,7 @@ request! {
         /// A line for buyers, such as the bank's name and BIC, in up to 200 characters.
         note: Change<String>,
     }
-}
-
-impl Members for AccountBody<'_> {
-    const READ_ONLY: &'static [&'static str] = &["permitted"];
+    READ_ONLY = ["permitted"];
 }
 
 /// Returns an IBAN as people copy it, without its label and its separators.

@@ -11,7 +11,7 @@ use holdfast_ledger::secret::Secret;
 
 use crate::routes::shows::questions::lines;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, filled, request};
+use crate::wire::fields::{self, FieldErrors, Raw, changed, filled, request};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 
 /// The characters of random codes. None is easily taken for another.
@@ -47,8 +47,6 @@ request! {
     }
 }
 
-impl Members for DiscountBody<'_> {}
-
 request! {
     /// The new values of a discount. `null` removes its limit, its end, its production or its categories.
     #[schema(as = DiscountChange, example = json!({"percent": 5, "limit": 2}))]
@@ -70,8 +68,6 @@ request! {
     }
 }
 
-impl Members for ChangeBody<'_> {}
-
 request! {
     /// Further codes of a discount. Give `codes` or `generate`.
     #[schema(as = NewDiscountCodes, example = json!({"generate": 5}))]
@@ -84,8 +80,6 @@ request! {
     }
 }
 
-impl Members for NewCodesBody<'_> {}
-
 request! {
     /// The codes of a discount that are to end.
     #[schema(as = EndedDiscountCodes, example = json!({"codes": ["SPRING20"]}))]
@@ -93,8 +87,6 @@ request! {
         codes: Required<Vec<String>>,
     }
 }
-
-impl Members for EndedCodesBody<'_> {}
 
 fn read_limit(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<u32> {
     raw.and_then(|_| errors.number(raw, "limit", 0..=u32::MAX))

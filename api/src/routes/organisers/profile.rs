@@ -22,7 +22,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, idempotency, language, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, request};
+use crate::wire::fields::{self, FieldErrors, Raw, changed, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
@@ -47,8 +47,6 @@ request! {
         privacy_url: Change<String>,
     }
 }
-
-impl Members for ProfileBody<'_> {}
 
 /// Returns a link as people type it, with its scheme: `example.org/terms` is `https://example.org/terms`.
 fn with_scheme(link: &str) -> String {

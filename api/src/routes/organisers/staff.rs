@@ -21,7 +21,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, acting, address_quota, idempotency};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
@@ -33,8 +33,6 @@ request! {
         role: Required<RoleName>,
     }
 }
-
-impl Members for InvitationBody<'_> {}
 
 impl InvitationBody<'_> {
     fn read(&self) -> Result<(String, RoleName), ApiError> {

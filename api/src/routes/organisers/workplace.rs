@@ -14,7 +14,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency, precondition};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::{marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -26,8 +26,6 @@ request! {
         organiser_id: Required<EntityId>,
     }
 }
-
-impl Members for WorkplaceBody<'_> {}
 
 /// `PUT /api/users/me/workplace`: chooses the organiser for whom the caller works when a request and its key name none.
 /// New shows and tickets are that organiser's, and so are the lists of `seller=me` and of sales. Requests that name a show

@@ -22,7 +22,7 @@ use crate::extract::session::Caller;
 use crate::extract::{QueryOf, acting, idempotency};
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::fields;
-use crate::wire::fields::{Members, request};
+use crate::wire::fields::request;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
@@ -87,8 +87,6 @@ request! {
         country: Required<String>,
     }
 }
-
-impl Members for AccountBody<'_> {}
 
 /// `POST /api/sales/payout-account`: creates the seller's account at the provider if they have none, and returns a link
 /// to the page for their details. Neither staff nor an API key can do this.

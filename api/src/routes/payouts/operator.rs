@@ -27,7 +27,7 @@ use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery, idempotency
 use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::wire::error::ApiError;
 use crate::wire::fields;
-use crate::wire::fields::{FieldErrors, Members, Raw, request};
+use crate::wire::fields::{FieldErrors, Raw, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, Problem};
 
@@ -128,8 +128,6 @@ request! {
     }
 }
 
-impl Members for ApprovalBody<'_> {}
-
 /// `POST /api/operator/balances/:sellerId/approve-refunds`: has all refunds paid that now wait for this seller's
 /// balances. The seller owes that money from then on.
 #[utoipa::path(
@@ -216,8 +214,6 @@ request! {
     }
 }
 
-impl Members for PayoutBody<'_> {}
-
 /// `POST /api/operator/payouts`: records a payout before the operator makes the bank transfer, or has the provider
 /// transfer what is due.
 #[utoipa::path(
@@ -279,8 +275,6 @@ request! {
         reason: Required<String>,
     }
 }
-
-impl Members for AdjustmentBody<'_> {}
 
 /// `POST /api/operator/adjustments`: changes what is due to a seller, for example for a debt that is repaid or written
 /// off.

@@ -16,7 +16,7 @@ use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, ReadQuery, idempotency};
 use crate::wire::error::ApiError;
 use crate::wire::fields;
-use crate::wire::fields::{FieldErrors, Members, request};
+use crate::wire::fields::{FieldErrors, request};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -70,8 +70,6 @@ request! {
         refunds_need_cover: Option<bool>,
     }
 }
-
-impl Members for PolicyBody<'_> {}
 
 impl PolicyBody<'_> {
     fn command(&self) -> Result<Command, ApiError> {

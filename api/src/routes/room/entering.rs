@@ -10,6 +10,7 @@ use holdfast_ledger::entities::{Pass, RoomToken, SignedIn};
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::outcome::{Refusal, Reply, RoomRefusal};
 use holdfast_ledger::query;
+use holdfast_model::rooms::RoomStatus;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
@@ -17,7 +18,7 @@ use tokio::time::{Instant, timeout};
 use utoipa::ToSchema;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::status::{RoomReading, RoomStatus};
+use super::status::RoomReading;
 use super::tokens::{optional_caller, verified};
 use crate::app::rooms::address_passes::{RoomAddress, share_max};
 use crate::app::rooms::pace::PACE_START;

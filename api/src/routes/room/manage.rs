@@ -6,15 +6,16 @@ use holdfast_ledger::command::{Command, Edit, RoomEdit};
 use holdfast_ledger::entities::{RoomMode, RoomSecrets};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::storage::codec;
+use holdfast_model::rooms::{ModeView, RoomView};
 use http::{HeaderMap, StatusCode};
 
-use super::status::{ModeView, RoomReading, RoomView};
+use super::status::RoomReading;
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Time};
 
@@ -28,8 +29,6 @@ request! {
         accounts_created_before: Change<Time>,
     }
 }
-
-impl Members for RoomBody<'_> {}
 
 impl RoomBody<'_> {
     fn is_cut_off_alone(&self) -> bool {

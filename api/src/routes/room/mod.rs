@@ -10,7 +10,7 @@ mod status;
 mod tokens;
 mod turn;
 
-pub use status::{RoomReading, RoomView};
+pub use status::RoomReading;
 pub use tokens::{cookie, cookie_name};
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};

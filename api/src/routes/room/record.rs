@@ -8,12 +8,13 @@ use holdfast_ledger::id::ShowId;
 use holdfast_ledger::outcome::{Refusal, RoomRefusal};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::rooms::Lottery;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use super::status::{Lottery, RoomReading};
+use super::status::RoomReading;
 use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
 use crate::extract::{PageQuery, PathText, QueryOf};

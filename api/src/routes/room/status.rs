@@ -2,19 +2,16 @@
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use data_encoding::HEXLOWER;
 use holdfast_events::wire::Price;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::{Category, Draw, Permission, Room, RoomMode, Show, ShowStatus, Stock};
+use holdfast_events::wire::time::rfc3339;
+use holdfast_ledger::entities::{Category, Permission, Room, RoomMode, Show, ShowStatus, Stock};
 use holdfast_ledger::id::{CategoryId, ShowId};
-use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::{Closed, Refusal, RoomRefusal};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::rooms::{CategoryLeft, Lottery, ModeView, RoomStatus, RoomView, SpanView};
 use holdfast_raft::node::Consistency;
 use http::{HeaderValue, StatusCode, header};
-use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::app::rooms::StatusDocument;
 use crate::app::{App, Ledger, Reading};
@@ -24,7 +21,6 @@ use crate::extract::session::Identity;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{LOG_INDEX, json};
-use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// A frontier that has stood for this long with nobody counted is moved when somebody polls, in milliseconds.
 const IDLE_FRONTIER_MS: u64 = 30_000;
@@ -102,18 +98,18 @@ impl RoomReading {
         let spans = room.queue.spans.iter();
         let categories = self.categories.iter().map(|(id, category)| CategoryLeft {
             id: *id,
-            name: &category.name,
+            name: category.name.as_str().into(),
             price: Price::new(category.price_minor, currency),
             free: category.stock.free,
         });
         RoomView {
             show_id: self.id,
-            name: &self.show.details.name,
+            name: self.show.details.name.as_str().into(),
             status: self.status(),
             mode,
             accounts_created_before: created_before_ms.map(rfc3339),
             opens_at: room.opens_ms.map(rfc3339),
-            time_zone: self.show.details.zone.as_deref(),
+            time_zone: self.show.details.zone.as_deref().map(Into::into),
             lottery: Lottery::of(&room.draw(), self.ledger_ms),
             pace: room.pace.passes_per_s,
             waiting: room.queue.waiting(),
@@ -140,117 +136,6 @@ impl RoomReading {
         }
         document
     }
-}
-
-/// `scheduled`: the lottery takes tokens. `paused`: nothing can be locked now, but tickets may come back. `closed`: no
-/// pass is needed, or the sale is over.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum RoomStatus {
-    Scheduled,
-    Open,
-    Paused,
-    SoldOut,
-    Closed,
-}
-
-/// `anonymous`: anybody gets tokens. `account`: only verified accounts, with one lot for each mailbox.
-#[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
-#[schema(as = RoomMode)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum ModeView {
-    Anonymous,
-    Account,
-}
-
-/// The values from which ranks follow.
-#[serde_with::skip_serializing_none]
-#[derive(Serialize, ToSchema)]
-#[schema(as = RoomLottery)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct Lottery {
-    /// The number of the draw, from 1. A sale that is postponed after its room has opened gets another one.
-    draw: u32,
-    /// The SHA-256 of the secret's 32 bytes, in hex. It changes only with the draw.
-    commitment: String,
-    /// 32 bytes in hex. Missing until the room opens.
-    secret: Option<String>,
-    /// Tokens from before this time take part in the lottery. Milliseconds since the Unix epoch; missing for a draft.
-    opens_at_ms: Option<u64>,
-    /// Ranks that sort before this string have been called.
-    frontier: String,
-}
-
-impl Lottery {
-    pub(super) fn of(draw: &Draw, ledger_ms: u64) -> Lottery {
-        Lottery {
-            draw: draw.number + 1,
-            commitment: HEXLOWER.encode(&draw.commitment()),
-            secret: draw.secret(ledger_ms).map(|secret| HEXLOWER.encode(&secret)),
-            opens_at_ms: draw.opens_ms,
-            frontier: draw.frontier.to_string(),
-        }
-    }
-}
-
-/// Tokens whose ranks have times in this range, both ends included. The lottery is the range from 0 to 0.
-#[derive(Serialize, ToSchema)]
-#[schema(as = RoomSpan)]
-#[serde(rename_all = "camelCase")]
-struct SpanView {
-    first_ms: u64,
-    last_ms: u64,
-    tokens: u32,
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = RoomCategory)]
-struct CategoryLeft<'a> {
-    #[schema(value_type = EntityId)]
-    id: CategoryId,
-    name: &'a str,
-    price: Price,
-    free: u32,
-}
-
-/// The status of a waiting room.
-#[serde_with::skip_serializing_none]
-#[derive(Serialize, ToSchema)]
-#[schema(as = Room)]
-#[serde(rename_all = "camelCase")]
-pub struct RoomView<'a> {
-    #[schema(value_type = EntityId)]
-    show_id: ShowId,
-    /// The show's name.
-    name: &'a str,
-    status: RoomStatus,
-    mode: ModeView,
-    accounts_created_before: Option<Rfc3339>,
-    opens_at: Option<Rfc3339>,
-    /// The venue's time zone, such as `Europe/Berlin`.
-    time_zone: Option<&'a str>,
-    #[serde(flatten)]
-    lottery: Lottery,
-    /// The most passes per second.
-    pace: u32,
-    /// An estimate of the tokens that have not been called.
-    waiting: u64,
-    /// Their distribution, from which clients estimate a position. Spans may overlap, and begin before the frontier.
-    queue: Vec<SpanView>,
-    /// All tokens that nodes have reported, and an estimate of the called ones.
-    tokens: u64,
-    called: u64,
-    passes: u64,
-    /// Passes of the last three minutes that have placed no order yet.
-    passes_unused: u32,
-    /// Passes that have placed an order.
-    passes_used: u64,
-    free: u32,
-    locked: u32,
-    sold: u32,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    categories: Vec<CategoryLeft<'a>>,
 }
 
 /// `GET /api/shows/:id/room`: the status of the show's waiting room. It is the same for all callers, and shared caches may

@@ -3,13 +3,14 @@
 use axum::extract::State;
 use axum::response::Response;
 use data_encoding::HEXLOWER_PERMISSIVE;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::RoomToken;
 use holdfast_ledger::query::{self, Turn};
+use holdfast_model::rooms::{TurnStatus, TurnView};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use super::status::RoomReading;
 use crate::app::{App, Ledger};
@@ -33,29 +34,6 @@ impl TurnQuery {
         let subject = HEXLOWER_PERMISSIVE.decode(subject.as_bytes()).ok()?.try_into().ok()?;
         Some(RoomToken { subject, issued_ms: issued_ms.parse().ok()? })
     }
-}
-
-/// `called`: the token can be exchanged for a pass. `entered`: it was, and the pass is live. `over`: only a new token
-/// helps.
-#[derive(Serialize, ToSchema)]
-#[schema(as = RoomTurnStatus)]
-#[serde(rename_all = "snake_case")]
-enum TurnStatus {
-    Waiting,
-    Called,
-    Entered,
-    Over,
-}
-
-/// The turn of a token.
-#[derive(Serialize, ToSchema)]
-#[schema(as = RoomTurn)]
-#[serde(rename_all = "camelCase")]
-struct TurnView {
-    status: TurnStatus,
-    /// The end of the turn or of the pass. Time in which nobody can enter postpones it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ends_at: Option<Rfc3339>,
 }
 
 /// `GET /api/shows/:id/room/turn`: whether a token waits, has its turn, or has had it. It changes nothing. Poll the room's

@@ -16,7 +16,7 @@ use holdfast_ledger::show_times::lasts_several_days;
 use super::questions::{self, QuestionBody};
 use crate::routes::door::entry_window::day_break_ms;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, request};
+use crate::wire::fields::{self, FieldErrors, Raw, filled, request};
 use crate::wire::shapes::{CurrencyCode, EntityId, Time};
 
 /// The maximum of the per-buyer ticket limit.
@@ -92,8 +92,6 @@ request! {
     }
 }
 
-impl Members for ShowBody<'_> {}
-
 request! {
     /// The terms of a show's bank transfers. An omitted field keeps its value.
     #[schema(as = NewBankTerms)]
@@ -107,8 +105,6 @@ request! {
         percent_max: Option<u32>,
     }
 }
-
-impl Members for BankTermsBody<'_> {}
 
 impl ShowBody<'_> {
     /// Returns the details and the currency of a new show.

@@ -18,8 +18,6 @@ use holdfast_ledger::version::is_raised;
 use holdfast_model::shows::CategoryView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::body::{TICKETS_PER_BUYER_MAX, tax_rate};
 use super::productions::AllDatesQuery;
@@ -33,114 +31,82 @@ use crate::extract::{PathText, PathTexts, QueryOf, idempotency};
 use crate::routes::price_codes::{Audience, read_code};
 use crate::routes::tickets::price_or_free;
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, path_id};
+use crate::wire::fields::{self, FieldErrors, Raw, changed, path_id, request};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{Amount, IdempotencyParam, Time};
 
-/// The fields of a category.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewCategory, example = json!({"name": "Standing", "price": 32.5, "capacity": 2000}))]
-#[serde(rename_all = "camelCase")]
-pub struct CategoryBody<'a> {
-    /// Unique in the show; up to 60 characters.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = String, required = true)]
-    name: Raw<'a>,
-    /// The standard price. It may be 0.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Amount, required = true)]
-    price: Raw<'a>,
-    /// With a capacity the category is standing; without one it is seated. The kind cannot change later. A
-    /// seated category that is sent back with `seated` keeps the number of its seats.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>, maximum = 1_000_000)]
-    capacity: Raw<'a>,
-    /// The days of the show on which a standing ticket admits, counted from 1. By default, it admits on all. An empty
-    /// list makes the category an add-on, which is sold only with a ticket. The days cannot change while buyers hold
-    /// tickets or wait for them.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<u32>>)]
-    days: Raw<'a>,
-    /// The most of an add-on that one buyer may have locked or bought. By default, the show's limit applies to it.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 10_000)]
-    tickets_per_buyer_max: Raw<'a>,
-    /// Ends the sale of an add-on before the show's. It keeps its distance to the start, in a move and on other dates.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    sale_ends_at: Raw<'a>,
-    /// Up to 8 additional prices, which share the category's stock.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Vec<NamedPriceBody>>)]
-    prices: Raw<'a>,
-    /// `true`: only buyers who name the category get its tickets, as for wheelchair spaces. That is the default for a
-    /// name with "wheelchair" or "accessible".
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    by_name_only: Raw<'a>,
-    /// The tax that all its prices include, in percent, such as `"7.7"`. The default is the show's rate.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    tax_rate: Raw<'a>,
-    /// `true`: the category is hidden, and sells only at its prices with codes.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    code_only: Raw<'a>,
+request! {
+    /// The fields of a category.
+    #[schema(as = NewCategory, example = json!({"name": "Standing", "price": 32.5, "capacity": 2000}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct CategoryBody<'a> {
+        /// Unique in the show; up to 60 characters.
+        #[serde(default, deserialize_with = "fields::given")]
+        #[schema(required = true)]
+        name: Required<String>,
+        /// The standard price. It may be 0.
+        #[serde(default, deserialize_with = "fields::given")]
+        #[schema(required = true)]
+        price: Required<Amount>,
+        /// With a capacity the category is standing; without one it is seated. The kind cannot change later. A
+        /// seated category that is sent back with `seated` keeps the number of its seats.
+        #[schema(maximum = 1_000_000)]
+        capacity: Change<u32>,
+        /// The days of the show on which a standing ticket admits, counted from 1. By default, it admits on all. An empty
+        /// list makes the category an add-on, which is sold only with a ticket. The days cannot change while buyers hold
+        /// tickets or wait for them.
+        days: Change<Vec<u32>>,
+        /// The most of an add-on that one buyer may have locked or bought. By default, the show's limit applies to it.
+        #[schema(minimum = 1, maximum = 10_000)]
+        tickets_per_buyer_max: Change<u32>,
+        /// Ends the sale of an add-on before the show's. It keeps its distance to the start, in a move and on other dates.
+        sale_ends_at: Change<Time>,
+        /// Up to 8 additional prices, which share the category's stock.
+        prices: Change<Vec<NamedPriceBody>>,
+        /// `true`: only buyers who name the category get its tickets, as for wheelchair spaces. That is the default for a
+        /// name with "wheelchair" or "accessible".
+        by_name_only: Change<bool>,
+        /// The tax that all its prices include, in percent, such as `"7.7"`. The default is the show's rate.
+        tax_rate: Change<String>,
+        /// `true`: the category is hidden, and sells only at its prices with codes.
+        code_only: Change<bool>,
+    }
 }
-
-impl Members for CategoryBody<'_> {}
 
 change_schema!(CategoryChange of CategoryBody);
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewNamedPrice)]
-#[serde(rename_all = "camelCase")]
-struct NamedPriceBody<'a> {
-    /// Such as "Reduced"; up to 30 characters.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = String, required = true)]
-    name: Raw<'a>,
-    /// A new price needs it.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Amount)]
-    price: Raw<'a>,
-    /// It can be locked from then on. With a code, this may be before the show's sale starts.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    from: Raw<'a>,
-    /// It can be locked before then. A lock keeps its price afterwards.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    until: Raw<'a>,
-    /// `true`: `until` keeps its distance to the show's start, in a move and on other dates. `false`: it is a fixed time.
-    /// By default, an end from two days before the start follows it.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    follows_start: Raw<'a>,
-    /// The same for `from`. By default, it follows the start from two days before it, unless `until` is fixed. A time that
-    /// is said to be fixed is the same on all dates.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    from_follows_start: Raw<'a>,
-    /// `true`: a concession, which only a buyer who chooses it gets.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    by_name_only: Raw<'a>,
-    /// The maximum number of tickets that are locked or sold at it.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<u32>, maximum = 1_000_000)]
-    limit: Raw<'a>,
-    /// Only buyers who give this code see the price or get it; up to 40 characters. Letter case is ignored.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    code: Raw<'a>,
-    /// Renames a price, which keeps its count of tickets. A price with a new name otherwise counts from 0.
-    #[schema(value_type = Option<String>)]
-    previous_name: Raw<'a>,
-}
-
-impl Members for NamedPriceBody<'_> {
-    const READ_ONLY: &'static [&'static str] = &["left", "needsCode", "closed", "automatic"];
+request! {
+    #[schema(as = NewNamedPrice)]
+    #[serde(rename_all = "camelCase")]
+    struct NamedPriceBody<'a> {
+        /// Such as "Reduced"; up to 30 characters.
+        #[serde(default, deserialize_with = "fields::given")]
+        #[schema(required = true)]
+        name: Required<String>,
+        /// A new price needs it.
+        #[serde(default, deserialize_with = "fields::given")]
+        price: Required<Amount>,
+        /// It can be locked from then on. With a code, this may be before the show's sale starts.
+        from: Change<Time>,
+        /// It can be locked before then. A lock keeps its price afterwards.
+        until: Change<Time>,
+        /// `true`: `until` keeps its distance to the show's start, in a move and on other dates. `false`: it is a fixed time.
+        /// By default, an end from two days before the start follows it.
+        follows_start: Change<bool>,
+        /// The same for `from`. By default, it follows the start from two days before it, unless `until` is fixed. A time that
+        /// is said to be fixed is the same on all dates.
+        from_follows_start: Change<bool>,
+        /// `true`: a concession, which only a buyer who chooses it gets.
+        by_name_only: Change<bool>,
+        /// The maximum number of tickets that are locked or sold at it.
+        #[schema(maximum = 1_000_000)]
+        limit: Change<u32>,
+        /// Only buyers who give this code see the price or get it; up to 40 characters. Letter case is ignored.
+        code: Change<String>,
+        /// Renames a price, which keeps its count of tickets. A price with a new name otherwise counts from 0.
+        previous_name: Option<String>,
+    }
+    READ_ONLY = ["left", "needsCode", "closed", "automatic"];
 }
 
 /// What the members of a body are read for.

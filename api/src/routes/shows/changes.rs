@@ -31,7 +31,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, idempotency};
 use crate::routes::expected::{ExpectedBody, read_expected};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id, request};
+use crate::wire::fields::{self, FieldErrors, Raw, filled, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{IdempotencyParam, Problem, Time};
 
@@ -56,8 +56,6 @@ request! {
         expected: Option<ExpectedBody>,
     }
 }
-
-impl Members for CancelBody<'_> {}
 
 request! {
     /// The move of a show. It needs a different start, venue, city or address. Omitted members are unchanged.
@@ -86,8 +84,6 @@ request! {
     }
 }
 
-impl Members for MoveBody<'_> {}
-
 request! {
     /// A message to all payers and holders of a show.
     #[schema(as = ShowMessage, example = json!({"message": "The doors open half an hour earlier."}))]
@@ -96,8 +92,6 @@ request! {
         message: Required<String>,
     }
 }
-
-impl Members for MessageBody<'_> {}
 
 /// Reads an optional message of several lines.
 fn message(raw: Raw<'_>, errors: &mut FieldErrors) -> String {

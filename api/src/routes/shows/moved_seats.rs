@@ -19,7 +19,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam};
 
@@ -39,8 +39,6 @@ request! {
         rows: Option<Vec<String>>,
     }
 }
-
-impl Members for SeatMoveBody<'_> {}
 
 impl SeatMoveBody<'_> {
     /// Returns the category, and the section and rows in the form in which they are compared.

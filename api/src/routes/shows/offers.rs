@@ -3,13 +3,14 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::entities::SegmentSeats;
-use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
+use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PARTY_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::seat_maps::SeatOffer;
 use http::StatusCode;
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use super::visibility::{found, visible};
 use crate::app::{App, Ledger};
@@ -19,7 +20,6 @@ use crate::routes::price_codes::CodeQuery;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::EntityId;
 
 const QUANTITY_DEFAULT: u32 = 2;
 
@@ -36,27 +36,6 @@ impl OffersQuery {
         let Some(text) = &self.quantity else { return Ok(QUANTITY_DEFAULT) };
         let quantity = text.trim().parse().ok().filter(|quantity| (1..=PARTY_MAX as u32).contains(quantity));
         quantity.ok_or_else(|| ApiError::bad_field("quantity", "invalid", format!("quantity must be 1 to {PARTY_MAX}")))
-    }
-}
-
-/// Free seats in one row and category.
-#[derive(Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct SeatOffer<'a> {
-    #[schema(value_type = EntityId)]
-    category_id: CategoryId,
-    section: &'a str,
-    row: &'a str,
-    /// The labels, in physical order.
-    seats: Vec<&'a str>,
-    #[schema(value_type = Vec<EntityId>)]
-    ticket_ids: Vec<TicketId>,
-}
-
-impl<'a> SeatOffer<'a> {
-    pub fn new((category_id, best): &'a (CategoryId, SegmentSeats)) -> SeatOffer<'a> {
-        let (seats, ticket_ids) = best.seats.iter().map(|(label, ticket)| (label.as_str(), *ticket)).unzip();
-        SeatOffer { category_id: *category_id, section: &best.section, row: &best.row, seats, ticket_ids }
     }
 }
 

@@ -19,54 +19,40 @@ use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, contested};
 use crate::routes::orders::{OrderOptions, PlaceLine, Placing, lock, seen_price, wanted_seats};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id, request};
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
-/// A party that wants to sit or stand together. Give at most one of `categoryId`, `categoryIds` and `prefer`. To mix
-/// categories, give only `parties` and perhaps `code`.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = NewShowOrder, example = json!({"quantity": 2, "maxPrice": 60}))]
-#[serde(rename_all = "camelCase")]
-pub struct PartyBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 10)]
-    quantity: Raw<'a>,
-    #[schema(value_type = Option<EntityId>)]
-    category_id: Raw<'a>,
-    /// Up to 8 categories, which are tried in this order.
-    #[schema(value_type = Option<Vec<EntityId>>)]
-    category_ids: Raw<'a>,
-    #[schema(value_type = Option<Prefer>)]
-    prefer: Raw<'a>,
-    /// The maximum price of one ticket. Send the price that the buyer saw, so that a higher one is never locked.
-    #[schema(value_type = Option<Amount>)]
-    max_price: Raw<'a>,
-    /// The named price of all tickets.
-    #[schema(value_type = Option<String>)]
-    price_name: Raw<'a>,
-    /// One name for each ticket that is to have a named price. The others have the current price.
-    #[schema(value_type = Option<Vec<String>>)]
-    price_names: Raw<'a>,
-    /// The code of a discount, or of the named prices that need one.
-    #[schema(value_type = Option<String>)]
-    code: Raw<'a>,
-    /// Up to 10 parties. Each gets a category of its own, and all become one order.
-    #[schema(value_type = Option<Vec<OneParty>>)]
-    parties: Raw<'a>,
-    /// Seats of this show that the order has too. It needs `replace`, and parties in standing categories or add-ons.
-    #[serde(borrow, default)]
-    #[schema(value_type = Option<Vec<PlaceLine>>)]
-    tickets: Option<Vec<&'a RawValue>>,
-    /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
-    /// whose payment is in progress stays too.
-    #[schema(value_type = Option<bool>)]
-    replace: Raw<'a>,
-    /// `false`: an order whose total is 0 stays locked until `POST /api/payments` confirms it.
-    #[schema(value_type = Option<bool>)]
-    confirm: Raw<'a>,
+request! {
+    /// A party that wants to sit or stand together. Give at most one of `categoryId`, `categoryIds` and `prefer`. To mix
+    /// categories, give only `parties` and perhaps `code`.
+    #[schema(as = NewShowOrder, example = json!({"quantity": 2, "maxPrice": 60}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct PartyBody<'a> {
+        #[schema(minimum = 1, maximum = 10)]
+        quantity: Option<u32>,
+        category_id: Option<EntityId>,
+        /// Up to 8 categories, which are tried in this order.
+        category_ids: Option<Vec<EntityId>>,
+        prefer: Option<Prefer>,
+        /// The maximum price of one ticket. Send the price that the buyer saw, so that a higher one is never locked.
+        max_price: Option<Amount>,
+        /// The named price of all tickets.
+        price_name: Option<String>,
+        /// One name for each ticket that is to have a named price. The others have the current price.
+        price_names: Option<Vec<String>>,
+        /// The code of a discount, or of the named prices that need one.
+        code: Option<String>,
+        /// Up to 10 parties. Each gets a category of its own, and all become one order.
+        parties: Option<Vec<OneParty>>,
+        /// Seats of this show that the order has too. It needs `replace`, and parties in standing categories or add-ons.
+        tickets: Option<Vec<PlaceLine>> as Option<Vec<&'a RawValue>>,
+        /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
+        /// whose payment is in progress stays too.
+        replace: Option<bool>,
+        /// `false`: an order whose total is 0 stays locked until `POST /api/payments` confirms it.
+        confirm: Option<bool>,
+    }
 }
-
-impl Members for PartyBody<'_> {}
 
 /// The order in which categories are tried. The default is `best`.
 #[derive(Deserialize, ToSchema)]

@@ -14,7 +14,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::App;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, filled, request};
+use crate::wire::fields::{self, FieldErrors, Raw, changed, filled, request};
 
 request! {
     /// A question for the checkout. One with the id of a saved question keeps the values that it omits.
@@ -42,8 +42,6 @@ request! {
         on_receipt: Change<bool>,
     }
 }
-
-impl Members for QuestionBody<'_> {}
 
 fn named<T: DeserializeOwned>(raw: Raw<'_>) -> Option<T> {
     serde_json::from_str(raw?.get()).ok()

@@ -29,7 +29,7 @@ use crate::extract::body::{BODY_BYTES_MAX, BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, precondition};
 use crate::wire::error::{ApiError, FieldError, refused};
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam, Problem};
 
@@ -40,8 +40,6 @@ request! {
         segments: Required<Vec<SegmentBody>>,
     }
 }
-
-impl Members for SeatsBody<'_> {}
 
 request! {
     /// Physically adjacent seats of one row. An aisle or a gap ends a segment.
@@ -60,8 +58,6 @@ request! {
         best: Option<u32>,
     }
 }
-
-impl Members for SegmentBody<'_> {}
 
 impl SegmentBody<'_> {
     /// `seated`: the categories that a segment may name.

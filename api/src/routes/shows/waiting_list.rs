@@ -20,7 +20,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, path_id, request};
+use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem};
 
@@ -35,8 +35,6 @@ request! {
         category_id: Option<EntityId>,
     }
 }
-
-impl Members for WaitBody<'_> {}
 
 fn parties_of(state: &Ledger, user: UserId) -> Result<Vec<PartyView>, StoreError> {
     let mut views = Vec::new();

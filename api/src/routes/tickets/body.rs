@@ -6,67 +6,51 @@ use holdfast_ledger::entities::TicketDetails;
 use holdfast_ledger::limits::{EXTERNAL_ID_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX};
 use holdfast_ledger::money::{Currency, Decimal};
 use holdfast_model::payouts::DeliveryName;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE, BAD_PRICE_EDIT};
 use super::timing::TimeMembers;
 use crate::extract::change::change_schema;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, changed};
+use crate::wire::fields::{self, FieldErrors, Raw, changed, request};
 use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
 const BAD_TITLE: &str = "Title is required";
 
-/// A ticket to create or update.
-#[derive(Default, Deserialize, ToSchema)]
-#[schema(as = NewTicket, example = json!({"title": "Concert", "price": 19.99}))]
-#[serde(rename_all = "camelCase")]
-pub struct TicketBody<'a> {
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = String, required = true)]
-    title: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Amount, required = true)]
-    pub price: Raw<'a>,
-    #[schema(value_type = Option<CurrencyCode>)]
-    currency: Raw<'a>,
-    /// The seller's own id of the ticket, up to 100 characters.
-    #[schema(value_type = Option<String>)]
-    external_id: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    event_name: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    venue: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    section: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    row: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    seat: Raw<'a>,
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    starts_at: Raw<'a>,
-    /// If omitted, the sale ends when the event begins.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<Time>)]
-    sale_ends_at: Raw<'a>,
-    /// The time zone of the venue, such as `America/Los_Angeles`. Times without an offset are in this zone. Default for
-    /// a new ticket: the zone of the city in `venue`, or of the offset in `startsAt`.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<String>)]
-    time_zone: Raw<'a>,
-    /// `true`: the ticket stays on sale after its event has begun.
-    #[serde(borrow, default, deserialize_with = "fields::given")]
-    #[schema(value_type = Option<bool>)]
-    sells_after_start: Raw<'a>,
-    /// Default: `code`. It is fixed while a buyer has the ticket.
-    #[schema(value_type = Option<DeliveryName>)]
-    delivery: Raw<'a>,
+request! {
+    /// A ticket to create or update.
+    #[derive(Default)]
+    #[schema(as = NewTicket, example = json!({"title": "Concert", "price": 19.99}))]
+    #[serde(rename_all = "camelCase")]
+    pub struct TicketBody<'a> {
+        #[serde(default, deserialize_with = "fields::given")]
+        #[schema(required = true)]
+        title: Required<String>,
+        #[serde(default, deserialize_with = "fields::given")]
+        #[schema(required = true)]
+        pub price: Required<Amount>,
+        currency: Option<CurrencyCode>,
+        /// The seller's own id of the ticket, up to 100 characters.
+        external_id: Option<String>,
+        event_name: Change<String>,
+        venue: Change<String>,
+        section: Change<String>,
+        row: Change<String>,
+        seat: Change<String>,
+        starts_at: Change<Time>,
+        /// If omitted, the sale ends when the event begins.
+        sale_ends_at: Change<Time>,
+        /// The time zone of the venue, such as `America/Los_Angeles`. Times without an offset are in this zone. Default for
+        /// a new ticket: the zone of the city in `venue`, or of the offset in `startsAt`.
+        time_zone: Change<String>,
+        /// `true`: the ticket stays on sale after its event has begun.
+        sells_after_start: Change<bool>,
+        /// Default: `code`. It is fixed while a buyer has the ticket.
+        delivery: Option<DeliveryName>,
+    }
+    READ_ONLY = [
+        "id", "userId", "version", "orderId", "status", "lineLength", "resaleOf", "resoldAs", "reservedUntil",
+        "reservedForSeconds", "priceVersion", "detailsVersion", "nextPrice", "saleEnded", "refunded", "showId",
+        "categoryId", "days", "dayTimes", "sellerGone", "createdAt",
+    ];
 }
 
 change_schema!(TicketChange of TicketBody);
@@ -77,32 +61,6 @@ pub struct NewListing {
     pub new: NewTicket,
     pub timing: TimingEdit,
     pub delivery: Option<DeliveryName>,
-}
-
-impl Members for TicketBody<'_> {
-    const READ_ONLY: &'static [&'static str] = &[
-        "id",
-        "userId",
-        "version",
-        "orderId",
-        "status",
-        "lineLength",
-        "resaleOf",
-        "resoldAs",
-        "reservedUntil",
-        "reservedForSeconds",
-        "priceVersion",
-        "detailsVersion",
-        "nextPrice",
-        "saleEnded",
-        "refunded",
-        "showId",
-        "categoryId",
-        "days",
-        "dayTimes",
-        "sellerGone",
-        "createdAt",
-    ];
 }
 
 impl TicketBody<'_> {

@@ -6,7 +6,7 @@ use holdfast_ledger::money::{Currency, Decimal, MoneyError, PRICE_MINOR_MAX};
 use super::chargeable;
 use crate::app::App;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
+use crate::wire::fields::{self, FieldErrors, Raw, request};
 use crate::wire::shapes::Amount;
 
 /// The original application's messages, which differ between creating and editing.
@@ -119,8 +119,6 @@ request! {
         price: Option<Amount>,
     }
 }
-
-impl Members for RelistBody<'_> {}
 
 impl RelistBody<'_> {
     /// Returns the price, if there is one. `currency` is that of the ticket.

@@ -18,7 +18,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, path_id, request};
+use crate::wire::fields::{FieldErrors, path_id, request};
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
@@ -28,8 +28,6 @@ request! {
         price: Required<Amount>,
     }
 }
-
-impl Members for NewResale<'_> {}
 
 /// `POST /api/tickets/:id/resale`: lists a ticket that the caller has paid for and holds. Its code is suspended while
 /// the listing exists. When a buyer's payment is captured, the caller is refunded the price on their own charge.

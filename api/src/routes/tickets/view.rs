@@ -6,7 +6,8 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::{TicketId, UserId};
-use holdfast_ledger::version::{SERVED_MIN, Version, is_raised};
+use holdfast_ledger::validity::resale_days_end_ms;
+use holdfast_ledger::version::{SERVED_MIN, Version};
 use holdfast_model::days::DaysView;
 use holdfast_model::payouts::DeliveryName;
 use holdfast_model::tickets::TicketView;
@@ -63,8 +64,8 @@ impl Views {
 
     /// Returns the end of the last day of a day ticket's listing, if its show sells for longer.
     fn end_of_day_resale(&self, ticket: &Ticket) -> Option<u64> {
-        let day = ticket.day_spans.last().filter(|_| ticket.resale_of.is_some() && is_raised(self.version))?;
-        day.ends_ms.filter(|ends_ms| ticket.sale_ends_ms(self.version).is_none_or(|sale_ms| *ends_ms < sale_ms))
+        let ends_ms = resale_days_end_ms(&ticket.day_spans, self.version).filter(|_| ticket.resale_of.is_some())?;
+        ticket.sale_ends_ms(self.version).is_none_or(|sale_ms| ends_ms < sale_ms).then_some(ends_ms)
     }
 
     /// Returns whether the sale of a new ticket with these details would have ended already. The rule is that of

@@ -26,7 +26,7 @@ use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, holder,
 use crate::routes::users;
 use crate::wire::error::ApiError;
 use crate::wire::error::code_groups::UNTRANSFERABLE;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id, request};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id, request};
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -54,8 +54,6 @@ request! {
         email: Option<String>,
     }
 }
-
-impl Members for NewTransfer<'_> {}
 
 impl NewTransfer<'_> {
     fn command(&self) -> Result<Command, ApiError> {
@@ -153,8 +151,6 @@ request! {
     }
 }
 
-impl Members for OpenedTransferLink<'_> {}
-
 fn token(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
     errors.require(fields::text(raw), "token", "Send the token of the transfer's link").map(String::from)
 }
@@ -194,8 +190,6 @@ request! {
         email: Option<String>,
     }
 }
-
-impl Members for TransferAcceptance<'_> {}
 
 /// `POST /api/transfers/accept`: makes the caller the holder of a transfer's tickets. They get new codes, and the
 /// sender's are void. The user who has accepted may repeat the request.

@@ -28,7 +28,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::{self, Caller};
 use crate::extract::{Limited, address_quota, idempotency, precondition};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{FieldErrors, Members, request};
+use crate::wire::fields::{FieldErrors, request};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam};
 
@@ -98,8 +98,6 @@ request! {
     }
 }
 
-impl Members for EmailChange<'_> {}
-
 /// `PUT /api/users/me/email`: changes the email address. The new one must be verified. A guest's tickets are sent
 /// to it with new codes, and the old address loses its access. A guest with tickets may do this five times a day.
 #[utoipa::path(
@@ -146,8 +144,6 @@ request! {
         new_password: Required<String>,
     }
 }
-
-impl Members for PasswordChange<'_> {}
 
 /// `PUT /api/users/me/password`: changes the password. All other sessions end, and this one continues under a fresh
 /// token. If the response is lost, retry with the same `Idempotency-Key` and the old token.
@@ -225,8 +221,6 @@ request! {
         password: Option<String>,
     }
 }
-
-impl Members for Erasure<'_> {}
 
 /// `DELETE /api/users/me`: erases the account. Its email address and password are deleted, and its live orders are
 /// cancelled. Purchases and sales remain, under an anonymous id.

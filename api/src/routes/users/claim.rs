@@ -18,7 +18,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::Caller;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, request};
+use crate::wire::fields::{self, FieldErrors, request};
 use crate::wire::shapes::IfMatchParam;
 
 /// Random bytes of a token.
@@ -43,8 +43,6 @@ request! {
         token: Required<String>,
     }
 }
-
-impl Members for Claim<'_> {}
 
 /// `POST /api/users/claim-operator`: makes the caller the first operator. This works once for each cluster.
 #[utoipa::path(

@@ -19,6 +19,7 @@ use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 use crate::wire::shapes::EntityId;
 
+#[serde_with::skip_serializing_none]
 #[derive(Serialize, ToSchema)]
 pub struct CurrentAccount {
     #[schema(value_type = EntityId)]
@@ -31,10 +32,8 @@ pub struct CurrentAccount {
     /// Whether the email address is verified.
     pub verified: bool,
     /// Present and true for a guest, whose `email` is empty until they pay.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub guest: Option<bool>,
     /// Present for an account that has listings, that is on a staff, or that the shop's policy does not let sell.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub selling: Option<StandingView>,
     /// The number of a guest's orders and accepted tickets, if they have given at most one address and opened no link.
     #[serde(skip)]

@@ -72,8 +72,6 @@ request! {
     }
 }
 
-impl Members for LostPassword<'_> {}
-
 /// `POST /api/users/reset`: sends an email with a link to choose a new password. An address that has guest orders and
 /// no account gets its tickets instead. The response does not reveal whether the address has either.
 #[utoipa::path(
@@ -108,8 +106,6 @@ request! {
         password: Required<String>,
     }
 }
-
-impl Members for NewPassword<'_> {}
 
 /// `POST /api/users/reset/confirm`: sets a new password with the token of the email. All sessions end.
 #[utoipa::path(

@@ -20,7 +20,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, ReadQuery, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, request};
+use crate::wire::fields::{FieldErrors, request};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::IfMatchParam;
 
@@ -45,8 +45,6 @@ request! {
         email: Required<String>,
     }
 }
-
-impl Members for LostTickets<'_> {}
 
 /// `POST /api/users/find-tickets`: emails an address its tickets, with a link to all that guests have ordered with it.
 /// The response does not reveal whether there are any. A user gets at most five such emails a day.

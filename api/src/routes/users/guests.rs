@@ -81,8 +81,6 @@ request! {
     }
 }
 
-impl Members for GuestClaim<'_> {}
-
 /// `POST /api/users/guest/claim`: turns the guest into an account, or moves their purchases to an existing one. Only a
 /// session that was started from the link of `POST /api/users/find-tickets` may do this.
 #[utoipa::path(

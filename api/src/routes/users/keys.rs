@@ -138,8 +138,6 @@ request! {
     }
 }
 
-impl Members for KeyChange<'_> {}
-
 /// `PUT /api/users/me/keys/:id`: unpins an API key. The requests of one that is pinned to version 0.3 of the API get 400.
 #[utoipa::path(
     put, path = "/api/users/me/keys/{id}", tag = "users", security(("session" = [])), request_body = KeyChange,

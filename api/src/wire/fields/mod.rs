@@ -18,6 +18,7 @@ use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 pub use self::errors::FieldErrors;
+pub use self::request::Parsed;
 pub(crate) use self::request::request;
 use crate::wire::cards;
 use crate::wire::error::{ApiError, FieldError};

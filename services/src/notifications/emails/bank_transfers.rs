@@ -13,7 +13,7 @@ use holdfast_model::times::ms;
 
 use super::prelude::*;
 use crate::notifications::receipts;
-use crate::notifications::shows::ShowFacts;
+use crate::notifications::shows::read_show;
 
 const REQUESTED: Template = Template::unlimited("bank-requested");
 const RESCHEDULED: Template = Template::unlimited("bank-rescheduled");
@@ -53,7 +53,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         None => locale.scope(ended(mailer, about, &order, body.reason)).await?,
     };
     let Some(content) = content else { return Ok(()) };
-    let told = mailer.send(order.buyer, &content).await;
+    let told = mailer.send(order.user_id, &content).await;
     match step {
         Some(BankStep::Overdue) => {
             told.and(mailer.tell_sellers_of(&order, |_, purchase| sale_overdue(about, transfer, purchase)).await)
@@ -121,11 +121,11 @@ async fn ended(
     order: &Order,
     reason: Option<CancelReason>,
 ) -> Result<Option<EmailContent>, HandlerError> {
-    if order.is_issued {
+    if order.is_issued() {
         return Ok(None);
     }
     let show = match order.show() {
-        Some(show) => ShowFacts::read(&mailer.api, show).await?,
+        Some(show) => read_show(&mailer.api, show).await?,
         None => None,
     };
     let (cause, advice) = match reason {
@@ -148,7 +148,7 @@ fn money_back(about: About<'_>, order: &Order, step: BankStep, event: &BankTrans
     let minor = |amount: Option<holdfast_events::wire::Price>| amount.and_then(|it| it.minor(order.currency));
     let (template, news) = match (step, now.repayment_due) {
         (BankStep::Repaid, _) => (REPAID, t!("bank-money-repaid", amount = money(now.repaid?, order.currency))),
-        _ if order.status == Some(OrderStatus::Complete) || minor(now.repayment_due) != minor(event.repayment_due) => {
+        _ if order.status == OrderStatus::Complete || minor(now.repayment_due) != minor(event.repayment_due) => {
             return None;
         }
         (_, Some(due)) => {
@@ -179,11 +179,11 @@ pub(super) async fn with_deadline(
 ) -> Result<Option<EmailContent>, HandlerError> {
     let Some(order) = mailer.order(id).await? else { return Ok(None) };
     Ok(match (order.status, &order.bank_transfer) {
-        (Some(OrderStatus::Cancelled | OrderStatus::Refunded), _) => None,
-        (Some(OrderStatus::Created), Some(transfer)) if transfer.account.is_some() => {
+        (OrderStatus::Cancelled | OrderStatus::Refunded, _) => None,
+        (OrderStatus::Created, Some(transfer)) if transfer.account.is_some() => {
             Some(content.says(t!("email-bank-still-waits", time = order.time_at_venue(transfer.pay_by))))
         }
-        (Some(OrderStatus::Created), _) => Some(content.says(t!("bank-do-not-pay-now"))),
+        (OrderStatus::Created, _) => Some(content.says(t!("bank-do-not-pay-now"))),
         _ => Some(content),
     })
 }

@@ -2,9 +2,6 @@
 //! emails are limited unless the seller is approved.
 
 use holdfast_events::wire::refunds::{IssueMethod, Refund, RefundChannel, RefundReason, RefundState};
-use holdfast_ledger::id::RefundId;
-use serde::Deserialize;
-use serde::de::IgnoredAny;
 
 use super::prelude::*;
 
@@ -13,22 +10,6 @@ const INVOICE_CANCELLED: Template = Template::limited("invoice-cancelled", "repa
 const REPAID: Template = Template::limited("repaid", "repayments").telling_buyer(ToBuyer::Refund);
 pub(super) const TEMPLATES: &[Template] = &[REPAYMENT_DUE, INVOICE_CANCELLED, REPAID];
 
-#[derive(Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-struct Refunds {
-    method: Option<IssueMethod>,
-    bank_transfer: Option<IgnoredAny>,
-    refunds: Vec<ListedRefund>,
-}
-
-#[derive(Deserialize)]
-struct ListedRefund {
-    id: RefundId,
-    status: RefundState,
-    #[serde(default)]
-    unpaid: bool,
-}
-
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let (EventType::RefundRequested | EventType::RefundUpdated, Body::Refund(refund)) = received.kind() else {
         return Ok(());
@@ -36,8 +17,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     if refund.channel != RefundChannel::BoxOffice {
         return Ok(());
     }
-    let order = found(mailer.api.get::<Refunds>(&format!("/api/services/orders/{}", refund.order_id)).await)?;
-    let order = order.unwrap_or_default();
+    let Some(order) = read_order(&mailer.api, refund.order_id).await? else { return Ok(()) };
     let now = order.refunds.iter().find(|it| it.id == refund.id);
     let content = match refund.status {
         RefundState::Done if now.is_some_and(|it| it.unpaid) && order.bank_transfer.is_some() => {

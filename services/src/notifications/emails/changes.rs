@@ -19,7 +19,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     let order = mailer.order(order).await?.filter(|order| order.details_version(ticket.id) <= about.version);
     let Some(order) = order else { return Ok(()) };
     let content = mailer.locale(&order.language).await?.with(|| corrected(about, &order));
-    mailer.send_with_tickets(order.buyer, content, &order.ticket_ids(), Some(order.id)).await
+    mailer.send_with_tickets(order.user_id, content, &order.ticket_ids(), Some(order.id)).await
 }
 
 /// Its name follows from the tickets' current state, so the events of all tickets of an order lead to one email. The

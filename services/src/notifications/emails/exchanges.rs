@@ -12,7 +12,7 @@ use super::prelude::*;
 use crate::notifications::content::CancelledEntry;
 use crate::notifications::format::Details;
 use crate::notifications::passes::Pass;
-use crate::notifications::shows::ShowFacts;
+use crate::notifications::shows::read_show;
 
 /// The most dates whose calendar entries one email cancels.
 const CANCELLED_MAX: usize = 3;
@@ -30,7 +30,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 }
 
 async fn send_tickets(mailer: &Mailer, about: About<'_>, order: Order) -> Result<(), HandlerError> {
-    let held = mailer.held(order.buyer, &order.ticket_ids()).await?;
+    let held = mailer.held(order.user_id, &order.ticket_ids()).await?;
     let Some(tickets) = mailer.tickets(&held).await? else { return Ok(()) };
     let content =
         EmailContent::new(EXCHANGED, about, t!("email-your-new-tickets-event", event = tickets.event), t!(BUYER))
@@ -42,7 +42,7 @@ async fn send_tickets(mailer: &Mailer, about: About<'_>, order: Order) -> Result
         .lists(Purchase { is_free: order.purchase().is_free, ..tickets })
         .line(t!("order-number-order-number"), order_number(&order.id.to_string()))
         .leads_in(about, t!("email-show-your-tickets"), "/my/tickets", Opens::order(order.id));
-    mailer.send_with_tickets(order.buyer, content, &held, None).await
+    mailer.send_with_tickets(order.user_id, content, &held, None).await
 }
 
 fn no_longer_valid(old: &Details) -> String {
@@ -63,7 +63,7 @@ fn entries_of(tickets: &[&Details]) -> BTreeSet<Option<u32>> {
 /// Returns the calendar entries of the coming dates and days that the order has left, and for which its buyer has no
 /// ticket.
 async fn left_dates(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<Vec<CancelledEntry>, HandlerError> {
-    let path = format!("/api/services/users/{}/tickets?upcoming=true", order.buyer);
+    let path = format!("/api/services/users/{}/tickets?upcoming=true", order.user_id);
     let Some(held) = found(mailer.api.get::<Vec<Pass>>(&path).await)? else { return Ok(Vec::new()) };
     let held = Vec::from_iter(held.iter().map(Pass::details));
     let (mut seen, mut entries, mut dates) = (BTreeSet::new(), Vec::new(), 0);
@@ -77,9 +77,8 @@ async fn left_dates(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<
         if left.is_empty() {
             continue;
         }
-        let Some(show) = ShowFacts::read(&mailer.api, id).await? else { continue };
-        let mut whole = show.details();
-        whole.seat.show_id = Some(id);
+        let Some(show) = read_show(&mailer.api, id).await? else { continue };
+        let whole = show.details();
         let is_coming = |day: &&DayView| left.contains(&Some(day.number)) && ms(day.starts_at) > about.time_ms;
         let mut coming: Vec<Details> = show.day_times.iter().filter(is_coming).map(|day| whole.on(day)).collect();
         if left.contains(&None) && old.iter().any(|it| it.seat.starts_at.is_some_and(|at| ms(at) > about.time_ms)) {

@@ -10,7 +10,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::consumer::Handler;
-use serde::Deserialize;
+use holdfast_model::orders::OrderView;
 use tokio::sync::watch;
 
 use super::prelude::*;
@@ -18,13 +18,6 @@ use super::prelude::*;
 const LOCKED: Template = Template::limited("locked", "reminders");
 const TURN: Template = Template::limited("turn", "offers");
 pub(super) const TEMPLATES: &[Template] = &[LOCKED, TURN];
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct OriginView {
-    #[serde(default)]
-    from_waiting_list: bool,
-}
 
 /// Returns the expiry time of the lock that an event creates, unless that has passed. The service may start long after
 /// the nodes. The customer of a hold pays elsewhere, and gets no email about it.
@@ -39,10 +32,9 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     let Some(end_ms) = lock_end_ms(mailer, received) else { return Ok(()) };
     let id = OrderId(about.entity);
     // The origin never changes, so any state that has the order will do.
-    let path = format!("/api/services/orders/{id}");
-    let origin = match mailer.api.get::<OriginView>(&format!("{path}?consistency=stale")).await {
+    let origin = match mailer.api.get::<OrderView>(&format!("/api/services/orders/{id}?consistency=stale")).await {
         Ok(origin) => Some(origin),
-        Err(_) => found(mailer.api.get(&path).await)?,
+        Err(_) => read_order(&mailer.api, id).await?,
     };
     if !origin.is_some_and(|origin| origin.from_waiting_list) {
         return Ok(());
@@ -59,7 +51,7 @@ async fn tell_turn(mailer: &Mailer, about: About<'_>, order: Order, end_ms: u64)
         .says(t!("email-tickets-become-free-held", duration = span))
         .says(t!("email-after-they-go-next"))
         .about_order(about, label, purchase);
-    mailer.send(order.buyer, &content).await
+    mailer.send(order.user_id, &content).await
 }
 
 /// The handler of the delaying consumer.
@@ -81,9 +73,11 @@ impl Unpaid {
         let age_ms = (mailer.api.now_s() * 1_000).saturating_sub(about.time_ms);
         self.sleep(delay_ms.saturating_sub(age_ms)).await?;
         let order = Order::read_live(&mailer.api, OrderId(about.entity)).await?;
-        let Some(order) = order.filter(|order| !order.is_from_waiting_list) else { return Ok(()) };
+        let Some(order) = order.filter(|order| !order.from_waiting_list) else { return Ok(()) };
         let locale = mailer.locale(&order.language).await?;
-        mailer.send(order.buyer, &locale.with(|| locked(about, order.purchase(), &duration(lock_ms - delay_ms)))).await
+        mailer
+            .send(order.user_id, &locale.with(|| locked(about, order.purchase(), &duration(lock_ms - delay_ms))))
+            .await
     }
 
     /// Waits, or gives the event back to the broker when the service stops.

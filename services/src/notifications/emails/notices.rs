@@ -25,7 +25,7 @@ use super::prelude::*;
 use super::waiting::WAITING;
 use crate::notifications::content::{CancelledEntry, Group};
 use crate::notifications::format::Details;
-use crate::notifications::shows::ShowFacts;
+use crate::notifications::shows::{Show, read_show};
 
 // Each kind has its own daily allowance, so that messages cannot use up that of a move or of the cancellation.
 pub(super) const CANCELLED: Template =
@@ -80,7 +80,7 @@ impl Notices {
         let tickets = if held.is_empty() { None } else { mailer.tickets(&held).await? };
         let listed =
             Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| without_tickets(&show, notice.show_id)) };
-        let facts = ShowFacts::read(&mailer.api, notice.show_id).await?.unwrap_or_default();
+        let facts = read_show(&mailer.api, notice.show_id).await?;
         let mut content = match notice.kind {
             NoticeKind::Cancellation if notice.order_id.is_none() && notice.tickets_held == 0 => {
                 let content =
@@ -89,10 +89,11 @@ impl Notices {
                 finish(with_message(content, &show), about, notice, listed)
             }
             NoticeKind::Cancellation => {
-                let cancelled_entries = calendar_entries(mailer, notice, show.details(notice.show_id), &facts).await?;
+                let cancelled_entries =
+                    calendar_entries(mailer, notice, show.details(notice.show_id), facts.as_ref()).await?;
                 EmailContent { cancelled_entries, ..cancelled(about, notice, &show, listed) }
             }
-            NoticeKind::Move => moved(about, notice, &show, &facts, listed, now_ms),
+            NoticeKind::Move => moved(about, notice, &show, facts.as_ref(), listed, now_ms),
             NoticeKind::Message => message(about, notice, &show, listed),
             NoticeKind::Reminder if held.is_empty() || now_ms >= ms(show.starts_at) => return Ok(()),
             NoticeKind::Reminder => reminder(about, notice, &show, listed),
@@ -104,12 +105,12 @@ impl Notices {
             content = for_order;
         }
         content.order = notice.order_id;
-        content.sellers.extend(facts.organiser_id);
+        content.sellers.extend(facts.as_ref().and_then(|facts| facts.organiser_id));
         if content.sellers.is_empty() && notice.free {
             // An open show has no organiser, and each of its tickets has a seller.
             content.sellers = mailer.tickets(&notice.ticket_ids).await?.map(|it| it.sellers).unwrap_or_default();
         }
-        content.shows.insert(notice.show_id, facts);
+        content.shows.extend(facts.map(|facts| (notice.show_id, facts)));
         if held.is_empty() {
             return mailer.send(user, &content).await;
         }
@@ -135,11 +136,11 @@ async fn calendar_entries(
     mailer: &Mailer,
     notice: &Notice,
     whole: Details,
-    show: &ShowFacts,
+    show: Option<&Show>,
 ) -> Result<Vec<CancelledEntry>, HandlerError> {
     let Some(key) = calendar_key(mailer, notice, show).await? else { return Ok(Vec::new()) };
     let mut all = vec![whole.clone()];
-    if !show.day_times.is_empty()
+    if show.is_some_and(|show| !show.day_times.is_empty())
         && let Some(tickets) = mailer.tickets(&notice.ticket_ids).await?
     {
         all.extend(tickets.groups.iter().flat_map(|group| group.days.values()).map(|day| whole.on(day)));
@@ -168,14 +169,18 @@ fn listed_days(listed: &Purchase) -> Option<String> {
 
 /// Returns the key of the recipient's calendar entry, with a higher sequence than their earlier files have. An entry of
 /// loose tickets is named after the first of them in its order, so it is known only for a payer.
-async fn calendar_key(mailer: &Mailer, notice: &Notice, show: &ShowFacts) -> Result<Option<CalendarKey>, HandlerError> {
-    if show.organiser_id.is_some() {
+async fn calendar_key(
+    mailer: &Mailer,
+    notice: &Notice,
+    show: Option<&Show>,
+) -> Result<Option<CalendarKey>, HandlerError> {
+    if let Some(show) = show.filter(|show| show.is_organised()) {
         return Ok(Some(CalendarKey { id: display::calendar_id_of_show(notice.show_id), sequence: show.version }));
     }
     let Some(order) = notice.order_id else { return Ok(None) };
     let lines = mailer.order(order).await?.map(|order| order.ticket_ids()).unwrap_or_default();
     let Some(ticket) = lines.into_iter().find(|ticket| notice.ticket_ids.contains(ticket)) else { return Ok(None) };
-    let view = TicketView::read(&mailer.api, ticket).await?;
+    let view = read_ticket(&mailer.api, ticket).await?;
     Ok(view.map(|view| CalendarKey { id: display::calendar_id_of_ticket(order, ticket), sequence: view.version + 1 }))
 }
 
@@ -222,21 +227,22 @@ fn moved(
     about: About<'_>,
     notice: &Notice,
     show: &AnnouncementView,
-    facts: &ShowFacts,
+    facts: Option<&Show>,
     listed: Purchase,
     now_ms: u64,
 ) -> EmailContent {
-    let (time, place) = (show.time(show.starts_at), facts.with_city(&show.venue));
+    let (time, place) =
+        (show.time(show.starts_at), facts.map_or(show.venue.to_string(), |facts| facts.address_of(&show.venue)));
     let news = match listed_days(&listed) {
         None => t!("email-event-now-takes-place", time, place),
         Some(days) => t!("email-event-now-begins-days", time, place, days),
     };
     let content = begin(MOVED, about, notice, t!("moved"), &listed).says(news);
-    let content = match &facts.moved {
+    let content = match facts.and_then(|facts| facts.moved.as_ref()) {
         Some(was) => {
             let name = (was.name != show.name).then(|| t!("email-it-was-name", name = was.name));
             let start = (was.starts_at != show.starts_at).then(|| show.time(was.starts_at));
-            let before = match (start, facts.former_place()) {
+            let before = match (start, facts.and_then(Show::former_place)) {
                 (Some(start), Some(place)) => Some(t!("email-on-at", start, place)),
                 (Some(start), None) => Some(t!("email-it-was-on-start", start)),
                 (None, place) => place.map(|place| t!("email-it-was-at-place", place)),

@@ -4,7 +4,7 @@
 use holdfast_events::wire::types::CancelReason;
 
 use super::prelude::*;
-use crate::notifications::shows::ShowFacts;
+use crate::notifications::shows::read_show;
 
 const CONFIRMED: Template = Template::limited_if_free("confirmed", "free-tickets").telling_buyer(ToBuyer::Tickets);
 const SALE: Template = Template::limited_if_free("sale", "free-sales");
@@ -25,7 +25,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             let mailer = &mailer.confirming(id).await?;
             let Some(order) = mailer.order(id).await? else { return Ok(()) };
             let confirmed = mailer.locale(&order.language).await?.scope(confirm(mailer, about, &order)).await;
-            if order.is_issued {
+            if order.is_issued() {
                 return confirmed;
             }
             let terms = super::payouts::terms(mailer, &order).await?;
@@ -64,7 +64,7 @@ async fn tell_end(
         false => order.may_be_charged.then_some("email-payment-may-still-arrive"),
     };
     let content = mailer.locale(&order.language).await?.with(|| email(about, order.purchase(), doubt));
-    mailer.send(order.buyer, &content).await
+    mailer.send(order.user_id, &content).await
 }
 
 async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {
@@ -80,12 +80,12 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
             .about_money(about, t!("email-show-your-tickets"), purchase);
     let content = super::payouts::with_deadline(content, order);
     let content =
-        if order.has_date() && !order.is_issued { content.says(t!("order-terms-no-withdrawal")) } else { content };
-    let content = mailer.with_tickets(order.buyer, content, &order.ticket_ids(), Some(order.id)).await?;
+        if order.has_date() && !order.is_issued() { content.says(t!("order-terms-no-withdrawal")) } else { content };
+    let content = mailer.with_tickets(order.user_id, content, &order.ticket_ids(), Some(order.id)).await?;
     let lacks_answers = content.passes.iter().flatten().any(|pass| pass.lacks_answers);
     let content = if lacks_answers { content.says(t!("email-organiser-needs-answers")) } else { content };
     let show = match order.show() {
-        Some(id) => ShowFacts::read(&mailer.api, id).await.map(|show| show.map(|show| (id, show))),
+        Some(id) => read_show(&mailer.api, id).await.map(|show| show.map(|show| (id, show))),
         None => Ok(None),
     };
     // The notice of the cancellation may have been sent already, and has to stay the newest email.
@@ -101,7 +101,7 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
     let picture_url = picture.map(|paths| format!("{}{}", about.site, paths.small));
     let counted_for = order.sales().into_keys().next();
     let content = EmailContent { picture_url, counted_for, shows: show.into_iter().collect(), ..content };
-    mailer.send(order.buyer, &content).await
+    mailer.send(order.user_id, &content).await
 }
 
 fn sale(about: About<'_>, purchase: Purchase) -> EmailContent {

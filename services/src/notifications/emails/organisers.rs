@@ -2,7 +2,8 @@
 //! the email with which an operator tests the mail server.
 
 use holdfast_ledger::id::RequestId;
-use serde::Deserialize;
+use holdfast_model::organisers::RoleName;
+use holdfast_model::services::OrganiserLink;
 use serde::de::IgnoredAny;
 use serde_json::json;
 
@@ -16,23 +17,13 @@ pub(super) const TEMPLATES: &[Template] = &[INVITED, CONTACT, TEST];
 
 const ENTERED: &str = "You receive this because an organiser entered this address. If you do not know them, ignore it.";
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct LinkView {
-    email: String,
-    url: String,
-    organiser_name: String,
-    /// `None` for the confirmation of a contact address.
-    role: Option<String>,
-}
-
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let (event_type, Body::UserRequest(request)) = received.kind() else { return Ok(()) };
     match event_type {
         EventType::UserStaffInvited | EventType::UserContactRequested => {
             let path = format!("/api/services/organisers/{}/links/{}", request.id, request.request_id);
             // A request that was withdrawn or used meanwhile has no link.
-            let Some(link) = found(mailer.api.get::<LinkView>(&path).await)? else { return Ok(()) };
+            let Some(link) = found(mailer.api.get::<OrganiserLink>(&path).await)? else { return Ok(()) };
             let span = duration(request.expires_at.ms.saturating_sub(about.time_ms));
             mailer.send_to_address(&link.email, &with_link(about, &link, &span)).await
         }
@@ -41,8 +32,8 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     }
 }
 
-fn with_link(about: About<'_>, link: &LinkView, span: &str) -> EmailContent {
-    let LinkView { email, url, organiser_name: name, role } = link;
+fn with_link(about: About<'_>, link: &OrganiserLink, span: &str) -> EmailContent {
+    let OrganiserLink { email, url, organiser_name: name, role } = link;
     let Some(role) = role else {
         return EmailContent::new(CONTACT, about, format!("Is this the contact address of {name}?"), ENTERED)
             .says(format!(
@@ -51,9 +42,11 @@ fn with_link(about: About<'_>, link: &LinkView, span: &str) -> EmailContent {
             .says(format!("The link works once, and for {span}."))
             .leads("Confirm the address", url.clone());
     };
-    let work = match role.as_str() {
-        "manager" => "as a manager. You can then create and change their events, refund orders and see their sales",
-        _ => "at the box office. You can then issue their tickets, find orders and let people in",
+    let work = match role {
+        RoleName::Manager => {
+            "as a manager. You can then create and change their events, refund orders and see their sales"
+        }
+        RoleName::BoxOffice => "at the box office. You can then issue their tickets, find orders and let people in",
     };
     EmailContent::new(INVITED, about, format!("Join the staff of {name}"), ENTERED)
         .says(format!("{name} invites you to work for them {work}."))

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use holdfast_events::wire::news::{NewsKind, UserNews};
 use holdfast_language::Locale;
 use holdfast_model::display;
+use holdfast_model::payouts::PayoutTermsView;
 use holdfast_model::times::ms;
-use serde::Deserialize;
 
 use super::prelude::*;
 use super::refunds::has_chargeback;
@@ -15,15 +15,6 @@ use crate::notifications::orders::Sending;
 const PAYOUT: Template = Template::unlimited("payout");
 const DELIVERY: Template = Template::unlimited("delivery");
 pub(super) const TEMPLATES: &[Template] = &[PAYOUT, DELIVERY];
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct TermsView {
-    enabled: bool,
-    own: bool,
-    fee_percent: String,
-    delay_days: u32,
-}
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let (EventType::UserNotified, Body::User(user)) = received.kind() else { return Ok(()) };
@@ -63,7 +54,7 @@ async fn delivery(
     order: OrderId,
 ) -> Result<Option<EmailContent>, HandlerError> {
     let Some(order) = mailer.order(order).await? else { return Ok(None) };
-    let locale = if reader == order.buyer { mailer.locale(&order.language).await? } else { Locale::english() };
+    let locale = if reader == order.user_id { mailer.locale(&order.language).await? } else { Locale::english() };
     let is_lost = kind == NewsKind::DeliveryDisputeClosed && has_chargeback(mailer, order.id).await?;
     Ok(locale.with(|| match kind {
         NewsKind::DeliveryDisputed | NewsKind::DeliveryDisputeClosed => dispute(about, reader, kind, &order, is_lost),
@@ -110,14 +101,14 @@ fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) 
         _ => !is_sent && !is_off && ms(deadline) > about.time_ms,
     };
     let (purchase, deadline) = order.deliveries(reader, wanted)?;
-    let reason = if reader == order.buyer { t!(BUYER) } else { SELLER };
+    let reason = if reader == order.user_id { t!(BUYER) } else { SELLER };
     let email = |subject: &str| EmailContent::new(DELIVERY, about, format!("{subject}: {}", purchase.event), reason);
     let until = format!("You have until {deadline}. After that, the buyer is refunded.");
     let content = match kind {
         NewsKind::DeliverySent => email(t!("email-sent-to-you"))
             .says(t!("email-seller-says-they-sent"))
             .says(t!("email-if-nothing-arrived-ask")),
-        NewsKind::DeliveryMissed if reader == order.buyer => {
+        NewsKind::DeliveryMissed if reader == order.user_id => {
             email(t!("email-not-sent-in-time")).says(t!("email-seller-not-sent-tickets"))
         }
         NewsKind::DeliveryMissed => email(t!("email-not-sent-in-time"))
@@ -135,7 +126,7 @@ fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) 
             .says("The deadline for unsent tickets and the day on which you are paid follow that date."),
         _ => return None,
     };
-    Some(match reader == order.buyer {
+    Some(match reader == order.user_id {
         true => content.about_order(about, t!("email-show-the-order"), purchase),
         false => content.lists(purchase).leads("Show your sales", format!("{}/sell/sales", about.site)),
     })
@@ -143,7 +134,7 @@ fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) 
 
 /// Tells the buyer in their confirmation which tickets have no code.
 pub(super) fn with_deadline(content: EmailContent, order: &Order) -> EmailContent {
-    let Some((purchase, deadline)) = order.deliveries(order.buyer, |_| true) else { return content };
+    let Some((purchase, deadline)) = order.deliveries(order.user_id, |_| true) else { return content };
     content
         .says(t!("email-seller-sends-tickets-address", event = purchase.event))
         .says(t!("email-if-they-not-done", deadline))
@@ -160,7 +151,7 @@ pub(super) struct SaleTerms {
 pub(super) async fn terms(mailer: &Mailer, order: &Order) -> Result<BTreeMap<UserId, SaleTerms>, HandlerError> {
     let mut all = BTreeMap::new();
     for (seller, purchase) in order.sales() {
-        let terms = found(mailer.api.get::<TermsView>(&format!("/api/services/users/{seller}/terms")).await)?;
+        let terms = found(mailer.api.get::<PayoutTermsView>(&format!("/api/services/users/{seller}/terms")).await)?;
         let terms =
             terms.filter(|it| !purchase.is_free && !it.own && (it.enabled || order.has_loose_ticket_of(seller)));
         all.extend(terms.map(|it| {

@@ -13,4 +13,4 @@ pub(super) use crate::notifications::content::{
 pub(super) use crate::notifications::format::duration;
 pub(super) use crate::notifications::lookup::found;
 pub(super) use crate::notifications::mailer::{Kind, Mailer, debounce};
-pub(super) use crate::notifications::orders::{Order, TicketView};
+pub(super) use crate::notifications::orders::{Order, read_order, read_ticket};

@@ -9,8 +9,7 @@ use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::{Refund, RefundChannel, RefundHold, RefundReason, RefundState};
 use holdfast_events::wire::types::{self, DisputeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundStatus};
 use holdfast_ledger::entities::{self, ARRIVED_LATE};
-use holdfast_ledger::id::RefundId;
-use serde::Deserialize;
+use holdfast_model::refunds::RefundView;
 
 use super::prelude::*;
 
@@ -34,48 +33,16 @@ pub(super) const TEMPLATES: &[Template] = &[
     SALE_REFUNDED,
 ];
 
-/// The parts of an order that concern its money.
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-struct MoneyBack {
-    refunds: Vec<ListedRefund>,
-    refund_request: Option<Request>,
-    charged_back: bool,
+/// Returns the refunds of an order; none if the ledger does not have it.
+async fn refunds_of(mailer: &Mailer, order: OrderId) -> Result<Vec<RefundView>, HandlerError> {
+    Ok(read_order(&mailer.api, order).await?.map(|order| order.refunds).unwrap_or_default())
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct ListedRefund {
-    id: Option<RefundId>,
-    waits_for: Option<RefundHold>,
-    version: u64,
-    reason: Option<RefundReason>,
-    #[serde(default)]
-    channel: RefundChannel,
-    amount_minor: u64,
-    order_version: Option<u64>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-struct Request {
-    reason: Option<String>,
-    open_ticket_ids: Vec<TicketId>,
-    refused_ticket_ids: Vec<TicketId>,
-}
-
-impl MoneyBack {
-    async fn read(mailer: &Mailer, order: OrderId) -> Result<MoneyBack, HandlerError> {
-        Ok(found(mailer.api.get(&format!("/api/services/orders/{order}")).await)?.unwrap_or_default())
-    }
-
-    /// Returns whether a refund's own event reports a change of the order. Events from before cluster version 8 do not
-    /// name their refund.
-    fn reports(&self, order_version: u64) -> bool {
-        let mut own =
-            self.refunds.iter().filter(|it| !it.reason.is_some_and(|reason| is_providers(reason, it.channel)));
-        own.any(|it| it.order_version == Some(order_version) && is_news(it.amount_minor, it.version))
-    }
+/// Returns whether a refund's own event reports a change of the order. Events from before cluster version 8 do not
+/// name their refund.
+fn reports(refunds: &[RefundView], order_version: u64) -> bool {
+    let mut own = refunds.iter().filter(|it| !is_providers(it.reason, it.channel));
+    own.any(|it| it.order_version == Some(order_version) && is_news(it.amount_minor, it.version))
 }
 
 /// Returns whether money went back at the provider, and for no ticket. The order's event reports that.
@@ -90,7 +57,7 @@ fn is_news(amount_minor: u64, version: u64) -> bool {
 
 /// Returns whether the buyer's bank has taken back an order's money, or a part of it.
 pub(super) async fn has_chargeback(mailer: &Mailer, order: OrderId) -> Result<bool, HandlerError> {
-    let back = MoneyBack::read(mailer, order).await?;
+    let Some(back) = read_order(&mailer.api, order).await? else { return Ok(false) };
     Ok(back.charged_back || back.refunds.iter().any(|it| it.channel == RefundChannel::Dispute && it.amount_minor > 0))
 }
 
@@ -108,7 +75,8 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         (EventType::OrderUpdated, Body::Order(body)) => match body.refund_request.as_ref().map(|it| it.answer) {
             Some(None) => tell_of_request(mailer, about, id).await,
             Some(Some(RefundAnswer::Refused)) => {
-                let tickets = MoneyBack::read(mailer, id).await?.refund_request.unwrap_or_default().refused_ticket_ids;
+                let request = read_order(&mailer.api, id).await?.and_then(|order| order.refund_request);
+                let tickets = request.map(|request| request.refused_ticket_ids).unwrap_or_default();
                 let told = mailer.tell_buyer(id, |order| refund_refused(about, order, &tickets)).await;
                 told.and(tell_senders(mailer, id, Some(&tickets), |purchase| sale_stands(about, purchase)).await)
             }
@@ -120,7 +88,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         (EventType::PaymentUpdated, Body::Payment(payment)) => {
             let Some(content) = of_payment(payment) else { return Ok(()) };
             let is_lost = payment.dispute == Some(DisputeStatus::Lost);
-            if !is_lost && !MoneyBack::read(mailer, payment.order_id).await?.refunds.is_empty() {
+            if !is_lost && !refunds_of(mailer, payment.order_id).await?.is_empty() {
                 return Ok(());
             }
             mailer.tell_buyer(payment.order_id, |order| content(about, order.purchase())).await
@@ -136,8 +104,8 @@ async fn tell_if_uncovered(mailer: &Mailer, about: About<'_>, refund: &Refund) -
     if !takes_tickets || refund.reason == RefundReason::Cancellation || refund.channel != RefundChannel::Ledger {
         return Ok(());
     }
-    let listed = MoneyBack::read(mailer, refund.order_id).await?.refunds;
-    if !listed.iter().any(|it| (it.id, it.waits_for) == (Some(refund.id), Some(RefundHold::Cover))) {
+    let listed = refunds_of(mailer, refund.order_id).await?;
+    if !listed.iter().any(|it| (it.id, it.waits_for) == (refund.id, Some(RefundHold::Cover))) {
         return Ok(());
     }
     let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
@@ -188,7 +156,7 @@ async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result
             _ => refund_done(about, refund, purchase, tickets.len() < order.ticket_ids().len()),
         }
     });
-    let told = mailer.send(order.buyer, &content).await;
+    let told = mailer.send(order.user_id, &content).await;
     if refund.status == RefundState::Failed || !takes_tickets {
         return told;
     }
@@ -196,12 +164,13 @@ async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result
 }
 
 async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Result<(), HandlerError> {
-    let back = MoneyBack::read(mailer, body.id).await?;
+    let order = read_order(&mailer.api, body.id).await?;
+    let (refunds, charged_back) = order.map(|order| (order.refunds, order.charged_back)).unwrap_or_default();
     let has_own_email = match body.refund {
         Some(refund) => !is_providers(refund.reason, refund.channel),
-        None => back.reports(about.version),
+        None => reports(&refunds, about.version),
     };
-    let mut reasons = back.refunds.iter().filter_map(|refund| refund.reason);
+    let mut reasons = refunds.iter().map(|refund| refund.reason);
     let keeps_tickets = !reasons.any(|reason| entities::RefundReason::from(reason).takes_tickets_back());
     match (body.status, body.refunded) {
         _ if has_own_email => Ok(()),
@@ -211,7 +180,7 @@ async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Res
         }
         (OrderStatus::Refunded, _) => {
             let told = mailer.tell_sellers(body.id, |purchase| sale_refunded(about, purchase)).await;
-            if back.refunds.is_empty() || back.charged_back {
+            if refunds.is_empty() || charged_back {
                 return told;
             }
             told.and(mailer.tell_buyer(body.id, |order| refunded(about, order.purchase())).await)
@@ -222,7 +191,7 @@ async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Res
 
 /// Writes to the sellers who have not decided on a request yet.
 async fn tell_of_request(mailer: &Mailer, about: About<'_>, id: OrderId) -> Result<(), HandlerError> {
-    let request = MoneyBack::read(mailer, id).await?.refund_request;
+    let request = read_order(&mailer.api, id).await?.and_then(|order| order.refund_request);
     let Some(request) = request.filter(|request| !request.open_ticket_ids.is_empty()) else { return Ok(()) };
     let Some(order) = mailer.order(id).await? else { return Ok(()) };
     let content = |purchase| refund_asked(about, purchase, request.reason.as_deref());
@@ -383,7 +352,7 @@ fn refund_refused(about: About<'_>, order: &Order, tickets: &[TicketId]) -> Emai
     let mut content =
         EmailContent::new(REFUND_REFUSED, about, t!("email-no-refund-event", event = purchase.event), t!(BUYER))
             .says(rejected);
-    if let Some(reason) = &order.refusal {
+    if let Some(reason) = order.refund_request.as_ref().and_then(|request| request.answer_reason.as_deref()) {
         content = content.says(t!("the-reason")).quotes(reason);
     }
     content.says(t!("email-your-tickets-stay-valid")).about_order(about, t!("email-show-the-order"), purchase)

@@ -1,7 +1,7 @@
 //! The email with all of a user's tickets. It follows "Find my tickets", a corrected address, or an operator's request.
 //! Staff send only those of one order.
 
-use serde::Deserialize;
+use holdfast_model::passes::PassView;
 
 use super::prelude::*;
 
@@ -11,13 +11,6 @@ pub(super) const TEMPLATES: &[Template] = &[RESENT];
 
 const REQUESTED: &str = "email-somebody-asked-us-send";
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct HeldTicket {
-    ticket_id: TicketId,
-    order_id: OrderId,
-}
-
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let (EventType::UserTicketsRequested, Body::User(user)) = received.kind() else { return Ok(()) };
     let order = user.news.and_then(|news| news.order_id);
@@ -25,7 +18,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 }
 
 async fn resend(mailer: &Mailer, about: About<'_>, user: UserId, order: Option<OrderId>) -> Result<(), HandlerError> {
-    let held = mailer.api.get::<Vec<HeldTicket>>(&format!("/api/services/users/{user}/tickets?upcoming=true")).await;
+    let held = mailer.api.get::<Vec<PassView>>(&format!("/api/services/users/{user}/tickets?upcoming=true")).await;
     let held = found(held)?.into_iter().flatten().filter(|held| order.is_none_or(|order| held.order_id == order));
     let tickets: Vec<TicketId> = held.map(|held| held.ticket_id).collect();
     let opens = order.map_or(Opens::All, Opens::order);

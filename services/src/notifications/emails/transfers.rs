@@ -4,10 +4,9 @@ use holdfast_events::wire::types::{OfferEnd, Resale, Transfer};
 use holdfast_ledger::id::ShowId;
 use holdfast_model::services::TransferInvitation;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use serde::Deserialize;
-use serde::de::IgnoredAny;
 
 use super::prelude::*;
+use crate::notifications::shows::read_show;
 
 /// Anybody with a ticket can name a stranger's address. Invitations have a group of their own, so that they cannot use
 /// up the allowance for a guest's only link to their tickets.
@@ -171,13 +170,14 @@ async fn sold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), 
 async fn unsold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), HandlerError> {
     let kept = mailer.held(resale.user_id, &[resale.ticket_id]).await?;
     let Some(purchase) = mailer.tickets(&kept).await? else { return Ok(()) };
-    let line = order_line(mailer, resale).await?;
-    let is_used = line.admitted_at.is_some();
+    let order = read_order(&mailer.api, resale.order_id).await?;
+    let line = order.iter().flat_map(|order| &order.tickets).find(|line| line.id == resale.ticket_id);
+    let is_used = line.is_some_and(|line| line.admitted_at.is_some());
     let why = match resale.reason {
         Some(OfferEnd::NotCaptured) => t!("email-buyer-payment-failed-listing"),
         Some(OfferEnd::Expired) => t!("email-nobody-bought-in-time"),
         _ if is_used => t!("email-ticket-used-at-door"),
-        _ if forbids_resale(mailer, line.show_id).await? => {
+        _ if forbids_resale(mailer, line.and_then(|line| line.seat.show_id)).await? => {
             t!("email-organiser-no-longer-allows")
         }
         _ => t!("email-listing-ended-payment-cannot"),
@@ -190,31 +190,7 @@ async fn unsold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<()
     mailer.send(resale.user_id, &content).await
 }
 
-/// A ticket in the reseller's order.
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct OrderLine {
-    id: TicketId,
-    show_id: Option<ShowId>,
-    admitted_at: Option<IgnoredAny>,
-}
-
-async fn order_line(mailer: &Mailer, resale: &Resale) -> Result<OrderLine, HandlerError> {
-    #[derive(Deserialize)]
-    struct Lines {
-        tickets: Vec<OrderLine>,
-    }
-    let order = found(mailer.api.get::<Lines>(&format!("/api/services/orders/{}", resale.order_id)).await)?;
-    Ok(order.into_iter().flat_map(|order| order.tickets).find(|line| line.id == resale.ticket_id).unwrap_or_default())
-}
-
 async fn forbids_resale(mailer: &Mailer, show: Option<ShowId>) -> Result<bool, HandlerError> {
-    #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
-    struct ShowRules {
-        resale_allowed: Option<bool>,
-    }
     let Some(show) = show else { return Ok(false) };
-    let rules = found(mailer.api.get::<ShowRules>(&format!("/api/shows/{show}")).await)?;
-    Ok(rules.is_some_and(|rules| rules.resale_allowed == Some(false)))
+    Ok(read_show(&mailer.api, show).await?.is_some_and(|show| !show.resale_allowed))
 }

@@ -3,7 +3,7 @@
 use holdfast_events::wire::types::User;
 
 use super::prelude::*;
-use crate::notifications::shows::ShowFacts;
+use crate::notifications::shows::read_show;
 
 const OFFERED: Template = Template::limited("resale-offered", "reminders");
 pub(super) const TEMPLATES: &[Template] = &[OFFERED];
@@ -17,7 +17,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 
 async fn tell(mailer: &Mailer, about: About<'_>, user: &User) -> Result<(), HandlerError> {
     let Some(id) = user.show_id else { return Ok(()) };
-    let Some(show) = ShowFacts::read(&mailer.api, id).await?.filter(|show| !show.is_cancelled()) else { return Ok(()) };
+    let Some(show) = read_show(&mailer.api, id).await?.filter(|show| !show.is_cancelled()) else { return Ok(()) };
     let content = EmailContent::new(
         OFFERED,
         about,

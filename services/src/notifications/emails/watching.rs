@@ -3,8 +3,10 @@
 use holdfast_events::wire::Price;
 use holdfast_events::wire::types::{self, PlaceStatus};
 use holdfast_model::services::UnsubscribeLink;
+use holdfast_model::tickets::TicketView;
 
 use super::prelude::*;
+use crate::notifications::orders::on_sale;
 
 const PRICE_CHANGED: Template = Template::limited("price-changed", "reminders");
 const OFFER: Template = Template::limited("offer", "offers");
@@ -42,7 +44,7 @@ async fn tell_watchers(
         // Most tickets have no watchers, so the ticket is looked up only if there is one.
         if changed.is_none() && !watchers.is_empty() {
             debounce(received)?;
-            let view = TicketView::read(&mailer.api, ticket).await?;
+            let view = read_ticket(&mailer.api, ticket).await?;
             let Some(mut view) = view.filter(|view| view.price_version <= about.version) else { return Ok(()) };
             view.price = price;
             changed = Some(view);
@@ -72,9 +74,9 @@ async fn tell_watcher(
     mailer.send(watcher, &content.with_reader(watcher)).await
 }
 
-fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView) -> EmailContent {
+fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView<'static>) -> EmailContent {
     let subject =
-        t!("email-now-price-event", price = money(view.price, view.currency), event = view.details.event_and_day());
+        t!("email-now-price-event", price = money(view.price, view.currency), event = view.details().event_and_day());
     let reason = t!("email-watch-ticket-can-stop");
     let content = EmailContent::new(PRICE_CHANGED, about, subject, reason).says(t!("email-price-ticket-watch-changed"));
     about_ticket(content, t!("email-show-the-ticket"), ticket, view)
@@ -84,19 +86,23 @@ async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Resul
     // Once the offer has expired, the next in line has it.
     let until = place.offered_until.filter(|until| until.ms > mailer.api.now_s() * 1_000);
     let Some(until) = until.filter(|_| place.status == PlaceStatus::Offered) else { return Ok(()) };
-    let Some(view) = TicketView::read(&mailer.api, place.ticket_id).await? else { return Ok(()) };
+    let Some(view) = read_ticket(&mailer.api, place.ticket_id).await? else { return Ok(()) };
     let span = duration(until.ms.saturating_sub(about.time_ms));
     let reason = t!("email-in-line-ticket-can");
-    let content = EmailContent::new(OFFER, about, t!("email-turn-event", event = view.details.event_and_day()), reason)
-        .says(t!("email-ticket-waiting-free-again", duration = span))
-        .says(t!("email-after-offered-next-in"));
+    let content =
+        EmailContent::new(OFFER, about, t!("email-turn-event", event = view.details().event_and_day()), reason)
+            .says(t!("email-ticket-waiting-free-again", duration = span))
+            .says(t!("email-after-offered-next-in"));
     mailer.send(place.user_id, &about_ticket(content, t!("buy-it"), place.ticket_id, &view)).await
 }
 
 /// Ends the email with a ticket and a link to its page, where the recipient can also stop such emails.
-fn about_ticket(content: EmailContent, label: &'static str, ticket: TicketId, view: &TicketView) -> EmailContent {
+fn about_ticket(
+    content: EmailContent,
+    label: &'static str,
+    ticket: TicketId,
+    view: &TicketView<'static>,
+) -> EmailContent {
     let url = format!("{}/tickets/{ticket}", content.site);
-    EmailContent { unsubscribe: Some(Unsubscribe::Page(url.clone())), ..content }
-        .lists(view.on_sale(ticket))
-        .leads(label, url)
+    EmailContent { unsubscribe: Some(Unsubscribe::Page(url.clone())), ..content }.lists(on_sale(view)).leads(label, url)
 }

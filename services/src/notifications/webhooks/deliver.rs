@@ -8,6 +8,7 @@ use futures_util::future::BoxFuture;
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::consumer::{Handler, HandlerError, Received};
 use holdfast_events::wire::{Message, WebhookEvent};
+use holdfast_model::times::ms;
 use serde_json::{Value, json};
 
 use super::gone::GoneReceivers;
@@ -51,7 +52,7 @@ struct ReceiverResponse {
 impl Deliverer {
     async fn deliver(&self, message: &Message) -> Result<(), HandlerError> {
         let (endpoint, envelope) = (&self.endpoint, &message.envelope);
-        if envelope.time_ms < endpoint.created_at.ms {
+        if envelope.time_ms < ms(endpoint.created_at) {
             return Ok(());
         }
         let event_type = envelope.event_type.name();
@@ -236,7 +237,8 @@ mod tests {
         let key = ServiceKey::from_seed(Service::Notifications, &[1; SEED_BYTES]);
         let endpoint = json!({
             "id": "w1", "url": "http://127.0.0.1/", "secrets": ["whsec_c2VjcmV0"], "eventTypes": [],
-            "createdAt": "2023-11-14T00:00:00.000Z",
+            "createdAt": "2023-11-14T00:00:00.000Z", "updatedAt": "2023-11-14T00:00:00.000Z",
+            "secret": "whsec_c2VjcmV0", "disabled": false,
         });
         Deliverer {
             api: Signed::new(Arc::new(Nobody), key, "holdfast", crate::system_clock()),

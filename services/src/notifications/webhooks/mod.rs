@@ -26,10 +26,10 @@ use std::time::Duration;
 
 use holdfast_events::broker::{BrokerError, SharedBroker, StartAt, ledger_stream, newest_lineage};
 use holdfast_events::consumer::{self, Consumer};
-use holdfast_events::wire::{Envelope, Time};
+use holdfast_events::wire::Envelope;
 use holdfast_ledger::entities::ConsumerId;
-use holdfast_ledger::id::UserId;
-use serde::Deserialize;
+use holdfast_model::services::ServiceWebhook as Endpoint;
+use holdfast_model::times::ms;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
@@ -62,30 +62,10 @@ const CLOCKS_APART_MAX: Duration = Duration::from_secs(600);
 /// The maximum number of fetched events for one receiver. Most are of other types or sellers, and are skipped.
 const BATCH_MAX: usize = 128;
 
-/// A webhook as the API lists it.
-#[derive(Clone, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct Endpoint {
-    id: String,
-    url: String,
-    /// All secrets that sign a request, the current one first.
-    secrets: Vec<String>,
-    /// Nothing is posted.
-    #[serde(default)]
-    disabled: bool,
-    /// The organiser to whose own sales the events are limited. `None` for an operator's webhook.
-    organiser_id: Option<UserId>,
-    /// Empty: all.
-    event_types: Vec<String>,
-    created_at: Time,
-}
-
-impl Endpoint {
-    /// Returns how far back its consumer begins to read. A receiver gets the events since its webhook was registered,
-    /// by the ledger's clock. The broker knows only its own, so earlier events are read, too, and skipped.
-    fn reads_back(&self, now_ms: u64) -> Duration {
-        Duration::from_millis(now_ms.saturating_sub(self.created_at.ms)) + CLOCKS_APART_MAX
-    }
+/// Returns how far back a webhook's consumer begins to read. A receiver gets the events since its webhook was
+/// registered, by the ledger's clock. The broker knows only its own, so earlier events are read, too, and skipped.
+fn reads_back(created_ms: u64, now_ms: u64) -> Duration {
+    Duration::from_millis(now_ms.saturating_sub(created_ms)) + CLOCKS_APART_MAX
 }
 
 /// Whose webhooks may have loopback and private addresses.
@@ -166,8 +146,9 @@ impl Webhooks {
 
     /// Starts the consumers of new webhooks, and stops those of webhooks that were removed, disabled or changed.
     async fn follow(&self, running: &mut BTreeMap<String, Running>, listed: Vec<Endpoint>) {
+        // The time of the last change alone restarts no consumer.
         let listed: BTreeMap<String, Endpoint> =
-            listed.into_iter().map(|endpoint| (endpoint.id.clone(), endpoint)).collect();
+            listed.into_iter().map(|it| (it.id.clone(), Endpoint { updated_at: it.created_at, ..it })).collect();
         let over: Vec<String> = running
             .iter()
             .filter(|(id, running)| listed.get(*id) != Some(&running.endpoint))
@@ -193,8 +174,9 @@ impl Webhooks {
         let Some(id) = consumer_id(&endpoint.id).filter(|_| !endpoint.disabled) else {
             return Running { endpoint, consumer: None };
         };
+        let created_ms = ms(endpoint.created_at);
         let mut settings = consumer::Settings::new(durable(id), None);
-        settings.start = StartAt::Since(endpoint.reads_back(now_ms()));
+        settings.start = StartAt::Since(reads_back(created_ms, now_ms()));
         settings.batch_max = BATCH_MAX;
         settings.handlers_max = target::IN_FLIGHT_MAX;
         settings.handle_timeout = HANDLE_TIMEOUT;
@@ -224,7 +206,6 @@ impl Webhooks {
             Tracked(self.progress.tracker(id), deliverer),
         ));
         let (stop, stopped) = watch::channel(false);
-        let created_ms = endpoint.created_at.ms;
         let leftovers = Leftovers {
             api: self.api.clone(),
             broker: self.broker.clone(),
@@ -275,15 +256,11 @@ mod tests {
 
     #[test]
     fn a_ledger_clock_that_is_ahead_hides_no_event() {
-        let listed = serde_json::json!({
-            "id": "1", "url": "http://receiver.example/", "secrets": [], "eventTypes": [], "createdAt": "2026-12-23T12:00:05.000Z"
-        });
-        let endpoint: Endpoint = serde_json::from_value(listed).expect("a webhook as it is listed");
-        let created_ms = endpoint.created_at.ms;
+        let created_ms = 1_798_027_205_000;
         assert!(
-            endpoint.reads_back(created_ms - 5_000) > Duration::from_secs(5),
+            reads_back(created_ms, created_ms - 5_000) > Duration::from_secs(5),
             "this machine is five seconds behind"
         );
-        assert_eq!(endpoint.reads_back(created_ms + 60_000), CLOCKS_APART_MAX + Duration::from_secs(60));
+        assert_eq!(reads_back(created_ms, created_ms + 60_000), CLOCKS_APART_MAX + Duration::from_secs(60));
     }
 }

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use holdfast_events::broker::{BrokerError, Message, SharedBroker, StreamSettings};
 use holdfast_events::wire::Time;
-use serde::{Deserialize, Serialize};
+use holdfast_model::operator::webhooks::LastAnswer;
 use tokio::time::timeout;
 
 /// The status of a URL that is permanently gone (RFC 9110, section 15.5.11).
@@ -37,32 +37,11 @@ struct Shared {
 #[derive(Default)]
 struct State {
     /// By the webhook's id.
-    last: BTreeMap<String, LastResponse>,
+    last: BTreeMap<String, LastAnswer>,
     /// The broker does not have the current responses yet.
     is_new: bool,
     /// The sequence number of this instance's message in the stream.
     stored: Option<u64>,
-}
-
-#[derive(Serialize, Deserialize)]
-struct LastResponse {
-    at: Time,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    status: Option<u16>,
-    /// Why there was no response.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    error: Option<String>,
-}
-
-impl LastResponse {
-    fn is_good(&self) -> bool {
-        self.status.is_some_and(|status| (200..300).contains(&status))
-    }
-
-    fn words(&self) -> String {
-        let status = self.status.map(|status| format!("status {status}"));
-        status.or_else(|| self.error.clone()).unwrap_or_default()
-    }
 }
 
 impl LastResponses {
@@ -74,8 +53,10 @@ impl LastResponses {
     /// recovers.
     pub(super) fn note(&self, webhook: &str, at_ms: u64, response: Result<u16, &str>) {
         let (status, error) = (response.ok(), response.err().map(str::to_string));
-        let response = LastResponse { at: Time { ms: at_ms }, status, error };
-        let (is_good, words) = (response.is_good(), response.words());
+        let response = LastAnswer { at: Time { ms: at_ms }, status, error };
+        let is_good = response.is_good();
+        let words =
+            status.map(|status| format!("status {status}")).or_else(|| response.error.clone()).unwrap_or_default();
         let before = {
             let mut state = self.lock();
             state.is_new = true;
@@ -128,7 +109,7 @@ pub(super) fn stream() -> StreamSettings {
 /// Returns the webhooks whose receivers have returned 410 according to an instance's message, with the times of these
 /// responses in milliseconds since the Unix epoch.
 pub(super) fn gone(body: &[u8]) -> Vec<(String, u64)> {
-    let of_copy: BTreeMap<String, LastResponse> = serde_json::from_slice(body).unwrap_or_default();
+    let of_copy: BTreeMap<String, LastAnswer> = serde_json::from_slice(body).unwrap_or_default();
     let gone = of_copy.into_iter().filter(|(_, response)| response.status == Some(GONE));
     gone.map(|(webhook, response)| (webhook, response.at.ms)).collect()
 }

@@ -14,6 +14,7 @@ mod resent;
 mod smtp;
 mod tickets;
 mod transfers;
+mod usual;
 mod webhooks;
 mod wording;
 
@@ -120,9 +121,7 @@ impl Api for Routes {
         self.1.lock().unwrap().push(call.clone());
         assert!(request.headers().contains_key("authorization"), "a service says who it is");
         let (status, mut body) = self.0.lock().unwrap().get(&call).cloned().unwrap_or((404, json!({ "errors": [] })));
-        if let Some((user, contact)) = call.strip_suffix("/contact").zip(body.as_object_mut()) {
-            contact.insert("id".into(), user.rsplit('/').next().into());
-        }
+        usual::complete(&call, &mut body);
         // A node signs into a guest's link what the service has named (`contact` in the API's `directory.rs`).
         if let (Some(Value::String(link)), Some(query)) = (body.get_mut("guestLink"), request.uri().query()) {
             link.push_str(&query.replace('=', "-"));

@@ -58,7 +58,7 @@ struct CountsPage {
 /// `GET /sell/shows/{id}/answers`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let (door, show) = (Door::read(&visit.api, &id).await?, Show::read(&visit.api, &id).await?);
+    let (door, show) = (Door::read(&visit.api, &id).await?, visit.api.show(&id).await?);
     let route = door.route("guests");
     let (mut guests, mut is_whole) = visit.api.rows::<DoorTicket>(&route, &[], PAGES_MAX).await?;
     if show.has_add_ons() {

@@ -50,7 +50,7 @@ async fn read(visit: &Visit, id: &str, search: &str, cursor: &str) -> Result<Gue
         next: next.map(|cursor| format!("{path}{}", query(&[("q", search), ("cursor", &cursor)]))),
         path,
         door,
-        show: Show::read(&visit.api, id).await?,
+        show: visit.api.show(id).await?,
         key: fresh_key(),
         scanned: None,
         notice: "",

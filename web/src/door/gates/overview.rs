@@ -3,9 +3,9 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_model::gates::GateView;
 use holdfast_printing::Code;
 use http::{StatusCode, Uri};
-use serde::Deserialize;
 use serde_json::json;
 
 use super::files;
@@ -14,29 +14,15 @@ use crate::client::api::{cursor_of, encoded};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::money::Count;
-use crate::ui::views::{Category, Show};
+use crate::ui::money::Grouped;
+use crate::ui::views::Category;
 use crate::ui::visit::{Visit, go};
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Gate {
-    id: String,
-    name: String,
-    /// `None` once it is revoked or replaced.
-    url: Option<String>,
-    replaced_by: Option<String>,
-    admitted: Count,
-    /// Empty if it admits all categories but add-ons.
-    #[serde(default)]
-    category_ids: Vec<String>,
-}
+type Gate = GateView<'static>;
 
-impl Gate {
-    /// Returns the QR code of the link as an SVG element.
-    fn code(&self) -> Option<String> {
-        Some(Code::new(self.url.as_ref()?).ok()?.svg())
-    }
+/// Returns the QR code of the link as an SVG element.
+fn code(gate: &Gate) -> Option<String> {
+    Some(Code::new(gate.url.as_ref()?).ok()?.svg())
 }
 
 #[derive(Template)]
@@ -56,8 +42,9 @@ struct GatesPage {
 
 impl GatesPage {
     fn names_of(&self, gate: &Gate) -> String {
-        let named = self.categories.iter().filter(|category| gate.category_ids.contains(&category.id));
-        named.map(|category| category.name.as_str()).collect::<Vec<_>>().join(", ")
+        let named =
+            self.categories.iter().filter(|category| gate.category_ids.iter().flatten().any(|id| *id == category.id));
+        named.map(|category| &*category.name).collect::<Vec<_>>().join(", ")
     }
 
     fn has_add_ons(&self) -> bool {
@@ -73,7 +60,7 @@ async fn render(visit: &Visit, id: &str, cursor: &str, rejected: Option<FormStat
     let gates: Vec<Gate> = visit.api.get(door.route("gates")).json().await?;
     let (conflicts, next) = door.page(&visit.api, "conflicts", &[("cursor", cursor)]).await?;
     let form_state = rejected.unwrap_or_else(|| FormState::of(&[("name", &format!("Door {}", gates.len() + 1))]));
-    let categories = Show::read(&visit.api, id).await?.categories;
+    let categories = visit.api.show(id).await?.categories.unwrap_or_default();
     Ok(GatesPage {
         chrome: Chrome::new(visit, "sell"),
         door,

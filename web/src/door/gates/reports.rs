@@ -15,7 +15,6 @@ use http::header;
 use super::views::{Door, DoorTicket};
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
-use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -53,7 +52,7 @@ impl Report {
     async fn read(visit: &Visit, id: &str, is_of_add_ons: bool) -> Result<Report, PageError> {
         visit.signed_in()?;
         let door = Door::read(&visit.api, id).await?;
-        let show = Show::read(&visit.api, id).await?;
+        let show = visit.api.show(id).await?;
         let questions =
             if show.has_own_questions() { [show.questions, show.hidden_questions].concat() } else { Vec::new() };
         Ok(Report { api: visit.api.clone(), door, questions, is_of_add_ons })

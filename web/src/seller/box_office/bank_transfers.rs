@@ -253,7 +253,7 @@ pub fn recorded(order: &Order) -> String {
 /// `GET /sell/shows/{id}/orders/{order}/payment-request.pdf`: the payment request in its order's language.
 pub async fn pdf(visit: Visit, Path(ids): Path<Ids>) -> Result<Response, PageError> {
     let order = read_order(&visit, &ids).await?;
-    let language = order.language.as_ref().or(visit.brand.languages.first());
+    let language = order.language.as_ref().or(visit.brand.languages().first());
     Locale::of(language.map_or("en", String::as_str))
         .scope(pdf_or(&visit, &ids.1, &format!("/sell{}", path(&ids))))
         .await

@@ -49,9 +49,15 @@ impl Offer {
             let has_steps = current.steps.is_some();
             offers.push(current);
             if has_steps {
-                offers.push(Offer::new(show, category, (category.id.clone(), "standard price"), &category.price, None));
+                offers.push(Offer::new(
+                    show,
+                    category,
+                    (category.id.to_string(), "standard price"),
+                    &category.price,
+                    None,
+                ));
             }
-            for named in category.prices.iter().filter(|named| !named.is_step && is_open(named, now_ms)) {
+            for named in category.prices.iter().filter(|named| !named.is_step() && is_open(named, now_ms)) {
                 let key = format!("{}:{}", category.id, named.name);
                 offers.push(Offer::new(show, category, (key, &named.name), &named.price, named.left));
             }
@@ -63,8 +69,8 @@ impl Offer {
         let price_name = category.current_prices().next().and_then(|it| it.name.as_deref()).unwrap_or_default();
         let mut offer =
             Offer::new(show, category, (format!("{}:", category.id), price_name), category.current_amount(), None);
-        for pair in category.current.windows(2) {
-            let (left, next) = (pair[0].left.unwrap_or_default(), show.price(&pair[1].price));
+        for (step, next) in category.price_steps().zip(&category.next_prices) {
+            let (left, next) = (step.left.unwrap_or_default(), show.price(&next.price));
             offer.details += &format!(" · {next} after {left} more");
         }
         Offer { is_current: true, steps: Steps::of(show, category), ..offer }
@@ -77,22 +83,22 @@ impl Offer {
         price: &Amount,
         limit: Option<u32>,
     ) -> Offer {
-        let left = category.counts.free.0.min(limit.map_or(u64::MAX, u64::from));
+        let left = category.free.min(limit.unwrap_or(u32::MAX));
         Offer {
             key,
-            category_id: category.id.clone(),
+            category_id: category.id.to_string(),
             name: if price_name.is_empty() {
-                category.name.clone()
+                category.name.to_string()
             } else {
                 format!("{} ({price_name})", category.name)
             },
             details: format!("{} · {left} left", show.price(price)),
-            amount: price.plain(&show.currency),
+            amount: price.plain(show.currency.code()),
             is_current: false,
             is_seated: category.seated,
             is_add_on: category.is_add_on(),
             is_sold_out: left == 0,
-            minor: price.minor_in(&show.currency).unwrap_or_default(),
+            minor: price.minor(show.currency).unwrap_or_default(),
             steps: None,
             current_amounts: steps::amounts(show, category),
         }

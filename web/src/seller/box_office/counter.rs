@@ -40,7 +40,7 @@ struct Sale {
 impl Sale {
     async fn read(visit: &Visit, show: &Show, id: &str) -> Result<Sale, PageError> {
         let order = visit.api.get(format!("/api{}/orders/{}", show.path(), encoded(id))).json().await?;
-        let tickets = unused(visit, &show.id, id).await.unwrap_or_default();
+        let tickets = unused(visit, &show.id.to_string(), id).await.unwrap_or_default();
         let day_ms = if tickets.is_empty() { None } else { Group { tickets }.day_ms() };
         Ok(Sale {
             order,
@@ -95,8 +95,9 @@ impl CounterPage {
             None => None,
         };
         let sale = if issued.is_empty() { None } else { Some(Sale::read(visit, &show, issued).await?) };
-        let is_beside = |map: &SeatMap, it: &Category| map.has_category(&it.id) || (!it.seated && visit.is_raised);
-        let categories = show.categories.iter().filter(|it| map.as_ref().is_none_or(|map| is_beside(map, it)));
+        let is_beside =
+            |map: &SeatMap, it: &Category| map.has_category(&it.id.to_string()) || (!it.seated && visit.is_raised);
+        let categories = show.categories().iter().filter(|it| map.as_ref().is_none_or(|map| is_beside(map, it)));
         let offers = Offer::all(&show, categories, visit.now_ms());
         let account = bank_account::of_workplace(visit).await;
         let takes_transfers =
@@ -155,7 +156,7 @@ impl CounterPage {
     }
 
     fn money_pattern(&self) -> String {
-        money::pattern(&self.show.currency)
+        money::pattern(self.show.currency.code())
     }
 
     /// Returns whether the page has only the sections of a large plan.

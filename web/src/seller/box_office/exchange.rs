@@ -62,10 +62,14 @@ impl ExchangePage {
         let order: Order = visit.api.get(format!("/api{}", path(ids))).json().await?;
         let mut dates = coming_dates(visit, &show).await?;
         dates.retain(|date| !date.is_draft());
-        let target = if dates.iter().any(|date| date.id == to) { read_show(visit, &to).await? } else { show.clone() };
+        let target = if dates.iter().any(|date| to.parse() == Ok(date.id)) {
+            read_show(visit, &to).await?
+        } else {
+            show.clone()
+        };
         let map = match view {
             Some(mut view) => {
-                view.choice.push(("to".into(), target.id.clone()));
+                view.choice.push(("to".into(), target.id.to_string()));
                 view.choice.extend(old.clone());
                 let own = order.unrefunded_tickets().iter().map(|line| line.id.to_string()).collect();
                 let staff = StaffSeats::read(visit, &target, own).await?;
@@ -86,7 +90,7 @@ impl ExchangePage {
     /// Says what becomes of add-ons. Empty if the show has none.
     fn add_on_hint(&self) -> &'static str {
         let has_own = self.order.unrefunded_tickets().iter().any(|line| line.seat.admits.is_add_on());
-        let sells_some = self.show.categories.iter().any(Category::is_add_on);
+        let sells_some = self.show.categories().iter().any(Category::is_add_on);
         match (has_own && self.chrome.visit.is_raised, self.target.id != self.show.id) {
             (true, false) => "Add-ons stay as they are. To exchange one for another add-on, tick only that one.",
             (true, true) => {
@@ -111,7 +115,7 @@ impl ExchangePage {
     }
 
     fn is_chosen(&self, category: &Category) -> bool {
-        self.target.categories.len() == 1 || self.form_state.is("category", &category.id)
+        self.target.categories().len() == 1 || self.form_state.is("category", &category.id.to_string())
     }
 
     /// Returns whether the page has only the sections of a large plan.

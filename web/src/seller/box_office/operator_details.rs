@@ -7,7 +7,7 @@ use holdfast_model::operator::accounts::AccountView;
 
 use crate::client::error::PageError;
 use crate::ui::views::Order;
-use crate::ui::views::open_payment::{OpenPaymentExt, Payment};
+use crate::ui::views::open_payment::Payment;
 use crate::ui::visit::Visit;
 
 #[derive(Default)]
@@ -41,6 +41,6 @@ impl OperatorDetails {
     }
 
     pub fn is_disputed(&self) -> bool {
-        self.payment.as_ref().is_some_and(OpenPaymentExt::is_disputed)
+        self.payment.as_ref().is_some_and(Payment::is_disputed)
     }
 }

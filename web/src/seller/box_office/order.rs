@@ -22,7 +22,6 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::open_payment::OpenPaymentExt;
 use crate::ui::views::{Line, Order, Show};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -250,6 +249,6 @@ pub async fn pdf(visit: Visit, Path(ids): Path<Ids>) -> Result<Response, PageErr
     let mut tickets: Vec<Held> = visit.api.get(format!("/api{}/tickets", path(&ids))).json().await?;
     tickets.retain(|ticket| ticket.token.is_some());
     let order: Order = visit.api.get(format!("/api{}", path(&ids))).uncounted().json().await?;
-    let language = order.language.as_ref().or(visit.brand.languages.first());
+    let language = order.language.as_ref().or(visit.brand.languages().first());
     Locale::of(language.map_or("en", String::as_str)).scope(pdf_of(&visit, tickets)).await
 }

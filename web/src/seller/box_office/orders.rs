@@ -92,7 +92,7 @@ impl OrdersPage {
 
     /// Returns what the orders on this page are owed.
     fn due(&self) -> String {
-        let currency = self.show.as_ref().map_or("", |show| &show.currency);
+        let currency = self.show.as_ref().map_or("", |show| show.currency.code());
         money::of_minor(self.orders.iter().map(Order::due_minor).sum(), currency)
     }
 }

@@ -6,8 +6,8 @@ use crate::ui::visit::Visit;
 
 pub async fn read_show(visit: &Visit, id: &str) -> Result<Show, PageError> {
     visit.signed_in()?;
-    let show = Show::read(&visit.api, id).await?;
-    visit.work_for(show.organiser_id.as_deref().unwrap_or_default());
+    let show = visit.api.show(id).await?;
+    visit.work_for(show.organiser_id);
     Ok(show)
 }
 

@@ -7,13 +7,13 @@ use holdfast_model::jobs::DryRun;
 use http::StatusCode;
 use serde_json::json;
 
-use super::shared::{DryRunExt, alert, home, is_own, managed, to_progress};
+use super::shared::{alert, home, is_own, managed, to_progress};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::money::Grouped;
 use crate::ui::shown;
-use crate::ui::views::{Closed, Show};
+use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
 #[derive(Template)]
@@ -33,8 +33,8 @@ async fn dry_run(visit: &Visit, show: &Show) -> Result<DryRun, PageError> {
 }
 
 async fn render(visit: &Visit, show: Show, status: StatusCode, form_state: FormState) -> Result<Response, PageError> {
-    if show.closed == Some(Closed::Cancelled) {
-        return Ok(to_progress(&show.id));
+    if show.is_cancelled() {
+        return Ok(to_progress(&show.id.to_string()));
     }
     let dry_run = dry_run(visit, &show).await?;
     let (chrome, alert) = (Chrome::new(visit, "sell"), alert(&form_state, &["message", "final"]));

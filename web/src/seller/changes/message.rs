@@ -7,13 +7,13 @@ use holdfast_ledger::limits::MESSAGES_PER_SHOW_MAX;
 use http::StatusCode;
 use serde_json::json;
 
-use super::progress::{Kind, Progress, ProgressExt};
+use super::progress::{self, Kind};
 use super::shared::{alert, to_progress};
 use crate::client::error::PageError;
 use crate::seller::selling::show::own;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::views::{Closed, Show};
+use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
 #[derive(Template)]
@@ -29,10 +29,10 @@ struct MessagePage {
 }
 
 async fn render(visit: &Visit, show: Show, status: StatusCode, form_state: FormState) -> Result<Response, PageError> {
-    if show.closed == Some(Closed::Cancelled) {
-        return Ok(to_progress(&show.id));
+    if show.is_cancelled() {
+        return Ok(to_progress(&show.id.to_string()));
     }
-    let sent = Progress::read(visit, &show).await?.jobs.iter().filter(|job| job.kind == Kind::Message).count();
+    let sent = progress::read(visit, &show).await?.jobs.iter().filter(|job| job.kind == Kind::Message).count();
     let (left, alert) = ((MESSAGES_PER_SHOW_MAX as usize).saturating_sub(sent), alert(&form_state, &["message"]));
     page(status, &MessagePage { chrome: Chrome::new(visit, "sell"), show, left, form_state, alert, key: fresh_key() })
 }

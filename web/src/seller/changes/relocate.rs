@@ -9,14 +9,14 @@ use holdfast_model::jobs::DryRun;
 use http::StatusCode;
 use serde_json::{Value, json};
 
-use super::shared::{DryRunExt, alert, to_progress};
+use super::shared::{alert, to_progress};
 use crate::client::error::PageError;
 use crate::seller::selling::show::own;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Edits, Form, FormState, fresh_key};
 use crate::ui::money::Grouped;
 use crate::ui::time_field;
-use crate::ui::views::{Closed, Show};
+use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -69,10 +69,11 @@ impl Request {
         edits.check()?;
         let form = &edits.form;
         let saved = show.as_seat().zone();
-        let zone = match crate::seller::selling::details::zone(form, &show.city, saved.name()) {
-            Err(_) if form.get("timeZone").is_empty() => saved,
-            zone => zone?,
-        };
+        let zone =
+            match crate::seller::selling::details::zone(form, show.city.as_deref().unwrap_or_default(), saved.name()) {
+                Err(_) if form.get("timeZone").is_empty() => saved,
+                zone => zone?,
+            };
         let saved_ms = show.starts_at.ms().filter(|_| zone.name() == show.as_seat().zone().name());
         let starts_ms = time_field::read(form, "startsAt", Some(&zone), saved_ms)?;
         let starts_ms = starts_ms.ok_or_else(|| PageError::field("startsAt", "required", "Enter the date and time"))?;
@@ -99,9 +100,9 @@ fn saved_form(show: &Show) -> FormState {
     let starts = show.starts_at.ms().and_then(|ms| zone.field(ms)).unwrap_or_default();
     FormState::of(&[
         ("startsAt", &starts),
-        ("venue", &show.venue),
-        ("city", &show.city),
-        ("address", &show.address),
+        ("venue", show.venue()),
+        ("city", show.city.as_deref().unwrap_or_default()),
+        ("address", show.address.as_deref().unwrap_or_default()),
         ("timeZone", zone.name()),
     ])
 }
@@ -109,7 +110,7 @@ fn saved_form(show: &Show) -> FormState {
 /// `GET /sell/shows/{id}/move`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
-    if show.closed == Some(Closed::Cancelled) {
+    if show.is_cancelled() {
         return Ok(to_progress(&id));
     }
     let mut form_state = saved_form(&show);

@@ -21,7 +21,7 @@ use crate::seller::selling::show::own;
 use crate::shop::shows::map_preview::MapPreview;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{FILE, Form};
-use crate::ui::money::{self, AmountExt, Count};
+use crate::ui::money::{self, Count};
 use crate::ui::state::Pages;
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
@@ -103,7 +103,7 @@ impl PlanPage {
     }
 
     fn price(&self, category: &Category) -> String {
-        money::shown(&category.price, &self.show.currency)
+        money::shown(&category.price, self.show.currency.code())
     }
 
     /// Returns a show's name with its start.
@@ -166,7 +166,7 @@ async fn preview(pages: &Pages, visit: &Visit, mut shown: PlanPage) -> Result<Re
         let mut preview: Progress = response.json()?;
         let checked = BASE64_URL_SAFE_NO_PAD.encode(preview.text.as_deref().unwrap_or_default());
         let segments: Vec<Segment> = preview.map.take().into_iter().flatten().map(Segment::from).collect();
-        let map = MapPreview::of(&segments, &prices(&show, &preview), &show.currency, &section);
+        let map = MapPreview::of(&segments, &prices(&show, &preview), show.currency.code(), &section);
         Ok::<_, PageError>((preview, map, checked))
     })
     .await??;
@@ -179,7 +179,8 @@ async fn preview(pages: &Pages, visit: &Visit, mut shown: PlanPage) -> Result<Re
 
 /// Returns the categories that the show would have, with their prices in minor units.
 fn prices(show: &Show, preview: &Progress) -> Vec<(String, u64)> {
-    let own = show.categories.iter().map(|it| (it.name.clone(), it.price.minor_in(&show.currency).unwrap_or_default()));
+    let own =
+        show.categories().iter().map(|it| (it.name.to_string(), it.price.minor(show.currency).unwrap_or_default()));
     // A price of the preview has all decimals of its currency.
     let minor = |category: &Category| category.price.replace('.', "").parse().unwrap_or_default();
     own.chain(preview.categories.iter().filter(|it| it.new).map(|it| (it.name.clone(), minor(it)))).collect()

@@ -2,13 +2,12 @@
 //! email scanners follow every link.
 
 use askama::Template;
-use axum::extract::Query;
 use axum::response::Response;
 use holdfast_model::organisers::MembershipView;
 use http::{StatusCode, Uri};
-use serde::Deserialize;
 use serde_json::json;
 
+use crate::client::api::parameter;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, fresh_key};
@@ -43,11 +42,7 @@ impl LinkPage {
 }
 
 fn opened(visit: &Visit, is_invitation: bool, uri: &Uri) -> Result<Response, PageError> {
-    #[derive(Default, Deserialize)]
-    struct Link {
-        token: String,
-    }
-    let Query(Link { token }) = Query::try_from_uri(uri).unwrap_or_default();
+    let token = parameter(uri, "token");
     if token.is_empty() { Err(PageError::no_page()) } else { ok(&LinkPage::new(visit, is_invitation, &token)) }
 }
 

@@ -100,7 +100,7 @@ pub(super) fn ended<T>(result: Result<T, PageError>) -> Result<(), PageError> {
 pub async fn work_for(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     visit.api.put("/api/users/me/workplace", json!({ "organiserId": form.get("organiser") })).send().await?;
-    visit.work_for(form.get("organiser"));
+    visit.work_for(form.get("organiser").parse().ok());
     Ok(go(&visit.named("/sell")))
 }
 

@@ -21,7 +21,7 @@ fn sale_end_ms(category: &Category) -> Option<u64> {
 
 /// Returns the values of the fields for a saved category.
 pub fn values(show: &Show, category: &Category) -> [(String, String); 2] {
-    let limit = category.own_limit.map(|limit| limit.to_string());
+    let limit = category.tickets_per_buyer_max.map(|limit| limit.to_string());
     let end = sale_end_ms(category).and_then(|ms| zone_of(show).field(ms));
     [(LIMIT.into(), limit.unwrap_or_default()), (SALE_END.into(), end.unwrap_or_default())]
 }

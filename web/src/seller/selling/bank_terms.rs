@@ -59,7 +59,7 @@ pub fn warning(visit: &Visit, show: &Show) -> Option<(String, String)> {
     }
     let here = format!("/sell{}", show.path());
     let (cause, remedy) = match show.transfer_obstacle()? {
-        BankObstacleName::NotOffered if show.bank_terms.is_some() => {
+        BankObstacleName::NotOffered if show.bank_transfer.is_some() => {
             ("the bank account or the operator’s permission is missing", visit.named("/sell/bank-account"))
         }
         _ if visit.takes_cards() => return None,

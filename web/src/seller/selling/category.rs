@@ -18,6 +18,7 @@ use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Edits, Form, FormState, fresh_key};
+use crate::ui::money::Grouped;
 use crate::ui::money::{self, AmountExt};
 use crate::ui::price;
 use crate::ui::refusal_message::refusal_message;
@@ -119,17 +120,17 @@ impl CategoryPage {
 /// Returns the form of a saved category. Its prices keep the rows that they have in the form that was `sent`.
 fn form_state_of(show: &Show, category: &Category, sent: &Form) -> FormState {
     let mut values = vec![
-        ("name".to_string(), category.name.clone()),
-        ("price".into(), category.price.plain(&show.currency)),
+        ("name".to_string(), category.name.to_string()),
+        ("price".into(), category.price.plain(show.currency.code())),
         ("kind".into(), if category.seated { "seated" } else { "standing" }.into()),
-        ("capacity".into(), if category.seated { String::new() } else { category.capacity.0.to_string() }),
-        ("byNameOnly".into(), if category.by_name_only { "yes" } else { "" }.into()),
-        ("codeOnly".into(), if category.code_only { "yes" } else { "" }.into()),
-        ("taxRate".into(), category.tax_rate.clone()),
+        ("capacity".into(), if category.seated { String::new() } else { category.capacity.to_string() }),
+        ("byNameOnly".into(), if category.by_name_only.is_some() { "yes" } else { "" }.into()),
+        ("codeOnly".into(), if category.code_only.is_some() { "yes" } else { "" }.into()),
+        ("taxRate".into(), category.tax_rate().into()),
     ];
     values.extend(days::values(category.days.as_deref()));
     values.extend(add_on::values(show, category));
-    let names: Vec<&str> = category.prices.iter().map(|named| named.name.as_str()).collect();
+    let names: Vec<&str> = category.prices.iter().map(|named| &*named.name).collect();
     for (row, named) in sent.rows_of(PREVIOUS, &names, NAMED_PRICES_MAX).into_iter().zip(&category.prices) {
         values.extend(PriceRow::at(row).values(show, named));
     }
@@ -146,7 +147,7 @@ pub fn price_in(form: &Form, field: &str, currency: Currency) -> Result<Price, P
 
 /// Returns the question about a further price that is above the standard one, unless both are saved already.
 pub fn above_standard(edits: &Edits, show: &Show, [field, standard]: [&str; 2]) -> Option<(String, String)> {
-    let currency: Currency = show.currency.parse().ok()?;
+    let currency = show.currency;
     let [own, usual] = [field, standard].map(|field| price_in(&edits.form, field, currency).ok());
     let (own, usual) = own.zip(usual).filter(|(own, usual)| own.minor > usual.minor)?;
     let [own, usual] = [own, usual].map(|price| money::shown(&price.plain(), currency.code()));
@@ -164,7 +165,7 @@ pub fn quantity_in(form: &Form, field: &str) -> Result<u32, PageError> {
 }
 
 fn body_of(form: &Form, show: &Show, category: Option<&Category>) -> Result<Value, PageError> {
-    let currency: Currency = show.currency.parse().map_err(|_| PageError::ours())?;
+    let currency = show.currency;
     let amount = |field: &str| price_in(form, field, currency).map(|price| price.plain());
     let mut prices = Vec::new();
     for row in PriceRow::all() {
@@ -220,7 +221,7 @@ async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form)
         (Err(error), _) => Err(error),
     };
     let mut error = match saved {
-        Ok(response) => return Ok(saved_for(&show.id, form, &[response])),
+        Ok(response) => return Ok(saved_for(&show.id.to_string(), form, &[response])),
         Err(error) if error.is_correctable() => error,
         Err(error) => return Err(error),
     };
@@ -237,16 +238,16 @@ async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form)
 
 async fn own_category(visit: &Visit, show: &str, id: &str) -> Result<(Show, Category), PageError> {
     let show = own(visit, show).await?;
-    let category = show.categories.iter().find(|category| category.id == id).cloned().ok_or_else(PageError::no_page)?;
+    let category = show.category(id).cloned().ok_or_else(PageError::no_page)?;
     Ok((show, category))
 }
 
 /// `GET /sell/shows/{id}/categories/new`
 pub async fn new(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
-    let like = show.categories.first().filter(|_| show.tax_rate.is_empty());
+    let like = show.categories().first().filter(|_| show.tax_rate().is_empty());
     let form_state =
-        FormState::of(&[("kind", "standing"), ("taxRate", like.map_or(&show.tax_rate, |it| &it.tax_rate))]);
+        FormState::of(&[("kind", "standing"), ("taxRate", like.map_or(show.tax_rate(), Category::tax_rate))]);
     ok(&CategoryPage::new(&visit, show, None, form_state, None).await?)
 }
 

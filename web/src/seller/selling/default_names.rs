@@ -17,7 +17,7 @@ impl DefaultNames {
     pub async fn read(visit: &Visit) -> DefaultNames {
         let profile = visit.api.get("/api/organisers/me").uncounted().json::<ProfileView>().await;
         let language = profile.ok().and_then(|profile| profile.language);
-        let tag = language.as_ref().or(visit.brand.languages.first()).map_or("en", String::as_str);
+        let tag = language.as_ref().or(visit.brand.languages().first()).map_or("en", String::as_str);
         Locale::of(tag).with(|| DefaultNames { seats: t!("seats"), standing: t!("standing"), reduced: t!("reduced") })
     }
 }

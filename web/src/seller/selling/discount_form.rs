@@ -24,7 +24,7 @@ pub fn of_saved(discount: &DiscountView, show: &Show) -> FormState {
     let until = discount.until.and_then(|until| zone_of(show).field(until.ms()?));
     let unit = match discount.currency {
         None => "percent".into(),
-        Some(currency) if currency.code() == show.currency => "amount".into(),
+        Some(currency) if currency == show.currency => "amount".into(),
         Some(currency) => currency.to_string(),
     };
     let values = [
@@ -103,7 +103,7 @@ impl<'a> DiscountForm<'a> {
     /// Adds the name, the reduction and the categories to a body.
     fn add_terms(self, body: &mut Value, show: &Show) -> Result<(), PageError> {
         body["name"] = self.get("name").into();
-        let currency = if self.get("unit") == "amount" { &show.currency } else { self.get("unit") };
+        let currency = if self.get("unit") == "amount" { show.currency.code() } else { self.get("unit") };
         if let Ok(currency) = currency.parse() {
             body["amount"] = price_in(self.form, &self.field("off"), currency)?.plain().into();
             body["currency"] = json!(currency);
@@ -116,15 +116,15 @@ impl<'a> DiscountForm<'a> {
 
     /// Returns the question about an amount that is above the price of a category to which it applies.
     fn above_price(self, show: &Show) -> Option<(String, String)> {
-        let currency = show.currency.parse().ok().filter(|_| self.get("unit") == "amount")?;
+        let currency = Some(show.currency).filter(|_| self.get("unit") == "amount")?;
         let off = price_in(self.form, &self.field("off"), currency).ok()?;
         let names: Vec<String> = self.categories().into_iter().map(normalised).collect();
-        let category = show.categories.iter().find(|category| {
+        let category = show.categories().iter().find(|category| {
             let applies =
                 if names.is_empty() { !category.is_add_on() } else { names.contains(&normalised(&category.name)) };
-            applies && category.price.minor_in(&show.currency).is_some_and(|price| (1..off.minor).contains(&price))
+            applies && category.price.minor(show.currency).is_some_and(|price| (1..off.minor).contains(&price))
         })?;
-        let (off, price) = (money::shown(&off.plain(), &show.currency), show.price(&category.price));
+        let (off, price) = (money::shown(&off.plain(), show.currency.code()), show.price(&category.price));
         let message =
             format!("{off} is more than the {price} that “{}” costs. If that is right, save again", category.name);
         Some((self.field("off"), message))
@@ -144,7 +144,7 @@ impl<'a> DiscountForm<'a> {
         edits.check_with(|name, value| match value {
             _ if name != self.field("production") => None,
             "" => Some("All my events"),
-            id if show.production_id.as_deref() == Some(id) => Some("The dates of this event"),
+            id if show.production_id.is_some_and(|own| id.parse() == Ok(own)) => Some("The dates of this event"),
             _ => Some("The other event"),
         })?;
         let mut body = json!({});

@@ -59,13 +59,13 @@ struct DiscountsPage {
 /// Returns a show of the visitor, and lets the page work for its organiser.
 async fn own_show(visit: &Visit, id: &str) -> Result<Show, PageError> {
     let show = own(visit, id).await?;
-    visit.work_for(show.organiser_id.as_deref().unwrap_or_default());
+    visit.work_for(show.organiser_id);
     Ok(show)
 }
 
 fn is_for(discount: &DiscountView, show: &Show) -> bool {
-    discount.production_id.is_none_or(|id| Some(id.to_string()) == show.production_id)
-        && discount.currency.is_none_or(|currency| currency.code() == show.currency)
+    discount.production_id.is_none_or(|id| Some(id) == show.production_id)
+        && discount.currency.is_none_or(|currency| currency == show.currency)
 }
 
 impl DiscountsPage {
@@ -127,17 +127,17 @@ impl DiscountsPage {
 
     /// Returns the id of a discount's production, unless that is the show's.
     fn other_production(&self, discount: &DiscountView) -> Option<String> {
-        discount.production_id.map(|id| id.to_string()).filter(|id| Some(id) != self.show.production_id.as_ref())
+        discount.production_id.filter(|id| Some(*id) != self.show.production_id).map(|id| id.to_string())
     }
 
     /// Returns the currency of a discount's amount, unless that is the show's.
     fn other_currency(&self, discount: &DiscountView) -> Option<String> {
-        discount.currency.map(|currency| currency.to_string()).filter(|code| *code != self.show.currency)
+        discount.currency.filter(|currency| *currency != self.show.currency).map(|currency| currency.to_string())
     }
 
     /// Returns the names of the show's categories, and the further ones that the discount with `id` lists.
     fn category_names(&self, id: &str) -> Vec<&str> {
-        let mut names: Vec<&str> = self.show.categories.iter().map(|category| category.name.as_str()).collect();
+        let mut names: Vec<&str> = self.show.categories().iter().map(|category| &*category.name).collect();
         for name in self.saved(id).into_iter().flat_map(|saved| &saved.categories) {
             if !names.contains(&name.as_str()) {
                 names.push(name);
@@ -153,7 +153,7 @@ impl DiscountsPage {
 
     fn has_category_among(&self, names: &[String]) -> bool {
         self.show
-            .categories
+            .categories()
             .iter()
             .any(|category| names.iter().any(|name| normalised(name) == normalised(&category.name)))
     }

@@ -21,7 +21,7 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::money;
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Seat, Show, ShowList, Ticket};
+use crate::ui::views::{Seat, ShowList, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 /// Pages of 100 of a show's tickets that are read, for each status.
@@ -139,7 +139,7 @@ impl Address {
     /// Returns the visitor's tickets for the event, the oldest first.
     async fn tickets(&self, api: &Api) -> Result<Vec<Ticket>, PageError> {
         let shows = match &self.id {
-            Some(id) => vec![Show::read(api, id).await?],
+            Some(id) => vec![api.show(id).await?],
             None => ShowList::read(api, &[("name", &self.name), ("startsAt", &self.start)]).await?.shows,
         };
         let mut tickets: Vec<Ticket> = Vec::new();

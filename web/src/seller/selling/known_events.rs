@@ -42,7 +42,7 @@ impl KnownEvents {
         let list = ShowList::read(&visit.public_api(), &[("q", search), ("limit", "100")]).await?;
         let shows = list.shows.iter().filter(|show| !search.is_empty() || !show.is_organised());
         let mut events: Vec<KnownEvent> =
-            shows.map(|it| KnownEvent::of(&it.as_seat(), &it.currency, !it.is_organised())).collect();
+            shows.map(|it| KnownEvent::of(&it.as_seat(), it.currency.code(), !it.is_organised())).collect();
         let shown = if search.is_empty() { NEXT_MAX } else { FOUND_MAX };
         let has_more = list.next.is_some() || events.len() > shown;
         events.truncate(shown);

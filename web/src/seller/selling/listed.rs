@@ -37,7 +37,7 @@ pub async fn own_shows(visit: &Visit, with_past: bool) -> Result<(Vec<Show>, boo
         return Ok((shows, is_whole));
     }
     let (all, is_whole) = visit.api.rows::<Show>("/api/shows", &asked[..2], PAGES_MAX).await?;
-    let current: BTreeSet<String> = shows.iter().map(|show| show.id.clone()).collect();
+    let current: BTreeSet<_> = shows.iter().map(|show| show.id).collect();
     shows.extend(all.into_iter().rev().filter(|show| !current.contains(&show.id)));
     Ok((shows, is_whole))
 }

@@ -45,7 +45,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
 async fn move_on(visit: &Visit, date: &Show, name: &str, form: &Form) -> Result<MovedSeats, PageError> {
     let rows = Some(form.get("rows")).filter(|rows| !rows.is_empty()).map(seats::rows).transpose();
     let rows = rows.map_err(|error| PageError::field("rows", error.code, &error.message))?;
-    let category = date.categories.iter().find(|it| it.seated && normalised(&it.name) == normalised(name));
+    let category = date.categories().iter().find(|it| it.seated && normalised(&it.name) == normalised(name));
     let category = category.ok_or_else(|| PageError::bad("invalid", "There is no such category"))?;
     let body = json!({ "categoryId": category.id, "section": form.raw("section"), "rows": rows });
     visit.api.post(format!("/api{}/seats/move", date.path()), body).uncounted().json().await
@@ -53,10 +53,10 @@ async fn move_on(visit: &Visit, date: &Show, name: &str, form: &Form) -> Result<
 
 /// Moves the seats on all dates that the form asks for, and returns the result in words.
 async fn move_all(visit: &Visit, show: &Show, form: &Form) -> Result<String, PageError> {
-    let name = show.categories.iter().find(|it| it.id == form.get("category")).map_or("", |it| &it.name);
+    let name = show.category(form.get("category")).map_or("", |it| &it.name);
     let (MovedSeats { mut moved, mut stayed }, mut notes) = (move_on(visit, show, name, form).await?, String::new());
     for date in if all_dates::is_chosen(form) { all_dates::coming_dates(visit, show).await? } else { Vec::new() } {
-        match move_on(visit, &own(visit, &date.id).await?, name, form).await {
+        match move_on(visit, &own(visit, &date.id.to_string()).await?, name, form).await {
             Ok(more) => (moved, stayed) = (moved + more.moved, stayed + more.stayed),
             Err(error) if error.is_correctable() => {
                 notes += &format!(" Not on {}: {}", date.starts().local, sentence(error.message()))

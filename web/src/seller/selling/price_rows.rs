@@ -81,16 +81,16 @@ impl PriceRow {
         let zone = zone_of(show);
         let time = |moment: Option<Moment>| moment.and_then(|moment| zone.field(moment.ms()?)).unwrap_or_default();
         [
-            (self.name, named.name.clone()),
-            (self.price, named.price.plain(&show.currency)),
+            (self.name, named.name.to_string()),
+            (self.price, named.price.plain(show.currency.code())),
             (self.from, time(named.from)),
             (self.until, time(named.until)),
             (self.limit, named.limit.map(|limit| limit.to_string()).unwrap_or_default()),
-            (self.code, named.code.clone().unwrap_or_default()),
+            (self.code, named.code.as_deref().unwrap_or_default().into()),
             (self.follows, named.follows_start.map(|follows| follows.to_string()).unwrap_or_default()),
             (self.from_follows, named.from_follows_start.map(|follows| follows.to_string()).unwrap_or_default()),
             (self.concession, if named.is_concession() { "yes" } else { "" }.into()),
-            (self.previous, named.name.clone()),
+            (self.previous, named.name.to_string()),
         ]
     }
 

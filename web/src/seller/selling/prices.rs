@@ -1,11 +1,9 @@
 //! All prices of an organised show in one form. A change of all of them fills the form in, which is its preview.
 
 use askama::Template;
-use axum::extract::{Path, Query};
+use axum::extract::Path;
 use axum::response::Response;
-use holdfast_ledger::money::Currency;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::all_dates::{self, AllDates};
@@ -13,6 +11,7 @@ use super::category::{above_standard, price_in};
 use super::change::Change;
 use super::default_names::DefaultNames;
 use super::show::{back, own, saved_for, with_alert};
+use crate::client::api::parameter;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Edits, Form, FormState};
@@ -48,21 +47,21 @@ fn further_fields(category: &Category) -> impl Iterator<Item = String> {
 }
 
 fn saved_form(show: &Show) -> FormState {
-    let value = |field: PriceField| (field.name, money::digits(field.saved_minor, &show.currency));
+    let value = |field: PriceField| (field.name, money::digits(field.saved_minor, show.currency.code()));
     FormState::of_owned(price_fields(show).into_iter().map(value).collect())
 }
 
 fn price_fields(show: &Show) -> Vec<PriceField> {
     let field = |category: &Category, name: Option<&str>, saved: &Amount| PriceField {
         name: field_name(category, name),
-        label: name.map_or(category.name.clone(), |name| format!("{}, {name}", category.name)),
+        label: name.map_or(category.name.to_string(), |name| format!("{}, {name}", category.name)),
         hint: format!("Now {}", show.price(saved)),
-        saved_minor: saved.minor_in(&show.currency).unwrap_or_default(),
+        saved_minor: saved.minor(show.currency).unwrap_or_default(),
         is_standard: name.is_none(),
         reduced: (show.is_draft() && category.prices.is_empty()).then(|| reduced_field(category)),
     };
     let mut fields = Vec::new();
-    for category in &show.categories {
+    for category in show.categories() {
         fields.push(field(category, None, &category.price));
         fields.extend(category.prices.iter().map(|named| field(category, Some(&named.name), &named.price)));
     }
@@ -80,20 +79,14 @@ struct PricesPage {
     all_dates: AllDates,
 }
 
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Proposal {
-    /// A new standard price, or a percentage by which all prices change.
-    change: String,
-}
-
 /// `GET /sell/shows/{id}/prices`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
-    let Query(Proposal { change }) = Query::try_from_uri(&uri).unwrap_or_default();
+    // A new standard price, or a percentage by which all prices change.
+    let change = parameter(&uri, "change");
     let change = Some(change.trim()).filter(|typed| !typed.is_empty());
-    let change = match change.map(|typed| Change::read("price", typed, &show.currency)).transpose() {
-        Ok(Some(Change::Price(price))) if price.currency.code() != show.currency => {
+    let change = match change.map(|typed| Change::read("price", typed, show.currency.code())).transpose() {
+        Ok(Some(Change::Price(price))) if price.currency != show.currency => {
             let alert = format!("This event is priced in {}.", show.currency);
             return with_alert(&visit, &id, http::StatusCode::BAD_REQUEST, alert).await;
         }
@@ -108,7 +101,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     };
     let mut form_state = saved_form(&show);
     for field in &fields {
-        form_state.fill_in(&field.name, &money::digits(proposed(field), &show.currency));
+        form_state.fill_in(&field.name, &money::digits(proposed(field), show.currency.code()));
     }
     let all_dates = AllDates::read(&visit, &show, None).await?;
     ok(&PricesPage { chrome: Chrome::new(&visit, "sell"), show, fields, form_state, alert: String::new(), all_dates })
@@ -116,10 +109,10 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 
 /// Returns a category with the form's prices. A price that the form does not have stays.
 fn body_of(form: &Form, show: &Show, category: &Category, names: DefaultNames) -> Result<Value, PageError> {
-    let currency: Currency = show.currency.parse().map_err(|_| PageError::ours())?;
+    let currency = show.currency;
     let price = |name: Option<&str>, saved: &Amount| match field_name(category, name) {
         field if form.fields().iter().any(|(sent, _)| *sent == field) => Ok(price_in(form, &field, currency)?.plain()),
-        _ => Ok::<_, PageError>(saved.plain(&show.currency)),
+        _ => Ok::<_, PageError>(saved.plain(show.currency.code())),
     };
     let mut prices = Vec::new();
     for named in &category.prices {
@@ -136,7 +129,7 @@ fn body_of(form: &Form, show: &Show, category: &Category, names: DefaultNames) -
 fn check(edits: &Edits, show: &Show) -> Result<(), PageError> {
     edits.check()?;
     let mut doubts = Vec::new();
-    for category in &show.categories {
+    for category in show.categories() {
         let standard = field_name(category, None);
         doubts.extend(further_fields(category).filter_map(|field| above_standard(edits, show, [&field, &standard])));
     }
@@ -156,8 +149,9 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
             super::new_show::stock_step::fill_other_drafts(&visit, &show).await?;
         }
         let names = DefaultNames::read(&visit).await;
-        let bodies: Result<Vec<Value>, _> = show.categories.iter().map(|it| body_of(form, &show, it, names)).collect();
-        for (category, body) in show.categories.iter().zip(bodies?) {
+        let bodies: Result<Vec<Value>, _> =
+            show.categories().iter().map(|it| body_of(form, &show, it, names)).collect();
+        for (category, body) in show.categories().iter().zip(bodies?) {
             let path = format!("/api{}/categories/{}{}", show.path(), category.id, all_dates::query(form));
             let request = visit.api.put(path, body).matching(category.version).uncounted();
             responses.push(request.send().await.inspect_err(|error| {

@@ -38,8 +38,8 @@ impl ProductionPage {
 /// `GET /sell/shows/{id}/dates`. Staff who cannot change a date get it in place of that date's page.
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let show = Show::read(&visit.api, &id).await?;
-    visit.check(show.organiser_id.as_deref(), Permission::View)?;
+    let show = visit.api.show(&id).await?;
+    visit.check(show.organiser_id, Permission::View)?;
     let mut dates = other_dates(&visit, &show, 0).await?;
     dates.push(show.clone());
     dates.sort_by_cached_key(|date| date.starts_at.ms());

@@ -6,11 +6,10 @@ use std::borrow::Cow;
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::text::guard_formula;
 use holdfast_model::deliveries::DeliveriesView;
-use holdfast_model::sales::{CauseView, SaleView};
+use holdfast_model::sales::SaleView;
 use http::Uri;
 
 use super::sales_totals::Totals;
@@ -19,8 +18,7 @@ use crate::client::error::PageError;
 use crate::seller::csv_file::{self, CsvRows};
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::money::{self, Amount, AmountExt};
-use crate::ui::views::order_number;
+use crate::ui::money::{self, AmountExt};
 use crate::ui::visit::Visit;
 use crate::ui::when::{Moment, MomentExt};
 
@@ -28,119 +26,6 @@ use crate::ui::when::{Moment, MomentExt};
 const ROWS: &str = "50";
 
 type Sale = SaleView<'static>;
-
-trait SaleExt {
-    fn price(&self) -> String;
-    /// Returns the sum that the buyer got back, if any.
-    fn refunded(&self) -> Option<String>;
-    fn order_number(&self) -> String;
-    /// Returns the page of its order in an organised show, or else that of its ticket.
-    fn page(&self) -> String;
-    fn minor(&self, amount: &Amount) -> u64;
-    /// Returns the state in one word.
-    fn state(&self) -> &'static str;
-    fn is_refunded(&self) -> bool;
-    fn has_failed_refund(&self) -> bool;
-    /// Returns whether the buyer has resold the ticket, and was refunded for it.
-    fn is_resold(&self) -> bool;
-    /// Returns whether the seller can put the ticket on sale again. A dispute that was lost before cluster version 4
-    /// has not freed it.
-    fn is_free(&self) -> bool;
-    /// Returns whether the authorisation was cancelled before the capture.
-    fn has_lapsed(&self) -> bool;
-    /// Returns whether it has ended because its money never arrived.
-    fn is_unpaid(&self) -> bool;
-    /// Returns its cells in the file.
-    fn record(&self) -> Vec<String>;
-}
-
-impl SaleExt for Sale {
-    fn price(&self) -> String {
-        self.price.shown(self.currency.code())
-    }
-
-    fn refunded(&self) -> Option<String> {
-        let refunded = self.ticket_refunded.as_ref()?;
-        (self.minor(refunded) > 0).then(|| refunded.shown(self.currency.code()))
-    }
-
-    fn order_number(&self) -> String {
-        order_number(&self.order_id.to_string())
-    }
-
-    fn page(&self) -> String {
-        match self.seat.show_id.filter(|_| self.organised) {
-            Some(show) => format!("/sell/shows/{show}/orders/{}", self.order_id),
-            None => format!("/tickets/{}", self.ticket_id),
-        }
-    }
-
-    fn minor(&self, amount: &Amount) -> u64 {
-        amount.minor(self.currency).unwrap_or_default()
-    }
-
-    fn state(&self) -> &'static str {
-        match self.order_status {
-            _ if self.has_failed_refund() => "refund failed",
-            _ if self.is_resold() => "resold",
-            OrderStatus::Complete if self.is_refunded() => "refunded",
-            OrderStatus::Complete if self.refunded().is_some() => "partly refunded",
-            OrderStatus::Complete => "sold",
-            OrderStatus::Refunded => "refunded",
-            OrderStatus::Created | OrderStatus::AwaitingPayment | OrderStatus::Cancelled => "not paid",
-        }
-    }
-
-    fn is_refunded(&self) -> bool {
-        self.is_free() || self.charged_back
-    }
-
-    fn has_failed_refund(&self) -> bool {
-        self.open_refund == Some(RefundState::Failed)
-    }
-
-    fn is_resold(&self) -> bool {
-        self.refunds.iter().any(|refund| refund.cause == CauseView::Resale)
-    }
-
-    fn is_free(&self) -> bool {
-        self.order_status == OrderStatus::Refunded || self.returned
-    }
-
-    fn is_unpaid(&self) -> bool {
-        self.refunds.iter().any(|refund| refund.cause == CauseView::NotCaptured)
-    }
-
-    fn has_lapsed(&self) -> bool {
-        self.order_status == OrderStatus::Cancelled
-    }
-
-    fn record(&self) -> Vec<String> {
-        // An authorisation that was cancelled before the capture has brought nothing.
-        let is_paid = matches!(self.order_status, OrderStatus::Complete | OrderStatus::Refunded);
-        let paid_minor = if is_paid { self.minor(&self.price) } else { 0 };
-        let earned_minor = self.earned.as_ref().map_or(0, |earned| self.minor(earned)).min(paid_minor);
-        let text = |text: &Option<Cow<str>>| guard_formula(text.as_deref().unwrap_or_default()).into_owned();
-        vec![
-            text(&self.seat.event_name),
-            self.seat.starts_plain().unwrap_or_default(),
-            text(&self.seat.venue),
-            text(&self.seat.section),
-            text(&self.seat.row),
-            text(&self.seat.seat),
-            guard_formula(&self.title).into_owned(),
-            self.price.plain(self.currency.code()),
-            money::digits(earned_minor, self.currency.code()),
-            money::digits(paid_minor - earned_minor, self.currency.code()),
-            self.currency.to_string(),
-            self.state().to_string(),
-            self.sold_at.as_ref().map_or("", Moment::iso).to_string(),
-            self.order_number(),
-            self.seat.show_id.map(|id| id.to_string()).unwrap_or_default(),
-            if self.resale { "yes" } else { "no" }.into(),
-        ]
-    }
-}
 
 struct SaleRows;
 
@@ -152,7 +37,7 @@ impl CsvRows for SaleRows {
     ];
 
     fn rows(&mut self, sale: &Sale) -> Vec<Vec<String>> {
-        vec![sale.record()]
+        vec![record(sale)]
     }
 }
 
@@ -194,6 +79,33 @@ pub async fn file(visit: Visit) -> Result<Response, PageError> {
     visit.signed_in()?;
     let list = csv_file::List { path: "/api/sales", filter: Vec::new() };
     csv_file::download(&visit.api, list, SaleRows, "attachment; filename=\"sales.csv\"").await
+}
+
+/// Returns its cells in the file.
+fn record(sale: &Sale) -> Vec<String> {
+    // An authorisation that was cancelled before the capture has brought nothing.
+    let is_paid = matches!(sale.order_status, OrderStatus::Complete | OrderStatus::Refunded);
+    let paid_minor = if is_paid { sale.minor(&sale.price) } else { 0 };
+    let earned_minor = sale.earned.as_ref().map_or(0, |earned| sale.minor(earned)).min(paid_minor);
+    let text = |text: &Option<Cow<str>>| guard_formula(text.as_deref().unwrap_or_default()).into_owned();
+    vec![
+        text(&sale.seat.event_name),
+        sale.seat.starts_plain().unwrap_or_default(),
+        text(&sale.seat.venue),
+        text(&sale.seat.section),
+        text(&sale.seat.row),
+        text(&sale.seat.seat),
+        guard_formula(&sale.title).into_owned(),
+        sale.price.plain(sale.currency.code()),
+        money::digits(earned_minor, sale.currency.code()),
+        money::digits(paid_minor - earned_minor, sale.currency.code()),
+        sale.currency.to_string(),
+        sale.state().to_string(),
+        sale.sold_at.as_ref().map_or("", Moment::iso).to_string(),
+        sale.order_number(),
+        sale.seat.show_id.map(|id| id.to_string()).unwrap_or_default(),
+        if sale.resale { "yes" } else { "no" }.into(),
+    ]
 }
 
 #[cfg(test)]

@@ -18,10 +18,10 @@ use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
-use crate::ui::money::AmountExt;
+use crate::ui::money::Grouped;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::upload::{PictureForm, picked};
-use crate::ui::views::{Closed, Show};
+use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 
@@ -61,7 +61,7 @@ struct ShowPage {
 }
 
 fn has_tickets(show: &Show) -> bool {
-    show.counts.all().0 > 0 || show.categories.iter().any(|category| category.capacity.0 > 0)
+    show.counts().all().0 > 0 || show.categories().iter().any(|category| category.capacity > 0)
 }
 
 /// Returns whether a date has ended, or has begun and has no end.
@@ -78,10 +78,10 @@ async fn count_kept(visit: &Visit, show: &Show) -> String {
 }
 
 async fn receipts_lack(visit: &Visit, show: &Show) -> Option<&'static str> {
-    show.categories.iter().find(|category| !matches!(category.tax_rate.as_str(), "" | "0"))?;
+    show.categories().iter().find(|category| !matches!(category.tax_rate(), "" | "0"))?;
     let profile: ProfileView = visit.api.get("/api/organisers/me").uncounted().json().await.ok()?;
     match (profile.address, profile.tax_number) {
-        _ if show.organiser_id.as_deref() != Some(&profile.id.to_string()) => None,
+        _ if show.organiser_id != Some(profile.id) => None,
         (None, None) => Some("address and tax number"),
         (None, Some(_)) => Some("address"),
         (Some(_), None) => Some("tax number"),
@@ -97,7 +97,7 @@ impl ShowPage {
         let stats = SalesStats::read(visit, std::slice::from_ref(&show)).await?;
         let kept = count_kept(visit, &show).await;
         let receipts_lack = receipts_lack(visit, &show).await;
-        let has_price = show.categories.iter().any(|it| it.price.minor_in(&show.currency) > Some(0));
+        let has_price = show.categories().iter().any(|it| it.price.minor(show.currency) > Some(0));
         let lacks_profile = has_price && show.seller.is_none() && !show.is_cancelled();
         let terms = if show.is_draft() && has_price { crate::seller::payouts::terms(visit).await.ok() } else { None };
         Ok(ShowPage {
@@ -106,7 +106,7 @@ impl ShowPage {
             is_review: false,
             admitted: super::stats::admitted(visit, &show).await,
             earlier: crate::seller::box_office::earlier_imports(visit, &show).await,
-            may_undo: show.organiser_id.as_deref().is_some_and(|it| visit.may(it, Permission::Refunds)),
+            may_undo: visit.may_for(show.organiser_id, Permission::Refunds),
             lacks_profile,
             chrome: Chrome::new(visit, "sell"),
             show,
@@ -141,10 +141,14 @@ impl ShowPage {
         let (show, here) = (&self.show, format!("/sell{}", self.show.path()));
         let own = [
             (!self.has_tickets(), "Tickets", "/stock"),
-            (show.categories.iter().any(|it| it.capacity.0 == 0), "Seats for every category", "/plan"),
+            (show.categories().iter().any(|it| it.capacity == 0), "Seats for every category", "/plan"),
             (show.picture.is_none(), "A picture (optional)", "#picture"),
-            (show.description.is_empty(), "A description (optional)", "/edit#description"),
-            (show.categories.iter().all(|it| it.tax_rate.is_empty()), "A tax rate, if you charge tax", "/edit#taxRate"),
+            (show.description.is_none(), "A description (optional)", "/edit#description"),
+            (
+                show.categories().iter().all(|it| it.tax_rate.is_none()),
+                "A tax rate, if you charge tax",
+                "/edit#taxRate",
+            ),
         ];
         let own =
             own.into_iter().filter(|(lacks, ..)| *lacks).map(|(_, what, page)| (what.into(), format!("{here}{page}")));
@@ -156,7 +160,7 @@ impl ShowPage {
     }
 
     fn is_cancelled(&self) -> bool {
-        self.show.closed == Some(Closed::Cancelled)
+        self.show.is_cancelled()
     }
 
     /// Returns whether another date that is not cancelled has the start and the place of this one.
@@ -181,7 +185,7 @@ impl ShowPage {
     }
 
     fn kept_dates(&self) -> Vec<&Show> {
-        self.dates.iter().filter(|date| self.kept_dates.contains(&date.id)).collect()
+        self.dates.iter().filter(|date| self.kept_dates.contains(&date.id.to_string())).collect()
     }
 
     fn other_drafts(&self) -> Vec<&Show> {
@@ -192,8 +196,8 @@ impl ShowPage {
 /// Returns a show that the visitor may change.
 pub async fn own(visit: &Visit, id: &str) -> Result<Show, PageError> {
     visit.signed_in()?;
-    let show = Show::read(&visit.api, id).await?;
-    visit.check(show.organiser_id.as_deref(), holdfast_ledger::entities::Permission::Shows)?;
+    let show = visit.api.show(id).await?;
+    visit.check(show.organiser_id, holdfast_ledger::entities::Permission::Shows)?;
     Ok(show)
 }
 
@@ -297,8 +301,8 @@ pub async fn delete(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
             _ => {}
         }
     }
-    let left = dates.iter().find(|date| !deleted.contains(&date.id.as_str()));
-    Ok(left.map_or_else(|| go(&visit.named("/sell")), |date| back(&date.id, "deleted")))
+    let left = dates.iter().find(|date| !deleted.contains(&date.id.to_string().as_str()));
+    Ok(left.map_or_else(|| go(&visit.named("/sell")), |date| back(&date.id.to_string(), "deleted")))
 }
 
 /// `POST /sell/shows/{id}/picture`

@@ -23,7 +23,7 @@ struct SnippetsPage {
 impl SnippetsPage {
     /// Returns the id, the heading and the linked page of each snippet. Only an organiser with a profile has a page.
     fn snippets(&self) -> Vec<(&'static str, &'static str, String)> {
-        let organiser = self.show.organiser_id.as_ref().filter(|_| self.show.seller.is_some());
+        let organiser = self.show.organiser_id.filter(|_| self.show.seller.is_some());
         let mut snippets = vec![
             ("prices", "This date, with its prices", self.show.path()),
             (

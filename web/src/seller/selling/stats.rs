@@ -40,7 +40,7 @@ pub fn earned<'a>(takings: impl Iterator<Item = &'a TakingsView>) -> Option<Stri
 
 /// Adds up the seller's own tickets, without those of cancelled dates.
 pub fn counts(dates: &[Show]) -> Counts {
-    let counts = || dates.iter().filter(|date| !date.is_cancelled()).map(|date| date.own.unwrap_or(date.counts));
+    let counts = || dates.iter().filter(|date| !date.is_cancelled()).map(Show::own_counts);
     let sum = |of: fn(Counts) -> Count| Count(counts().map(|counts| of(counts).0).sum());
     Counts {
         free: sum(|it| it.free),

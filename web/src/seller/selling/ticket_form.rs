@@ -264,7 +264,7 @@ fn given(text: &str) -> Option<&str> {
 async fn own(visit: &Visit, id: &str) -> Result<Ticket, PageError> {
     visit.signed_in()?;
     let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(id))).json().await?;
-    visit.check(Some(&ticket.user_id), holdfast_ledger::entities::Permission::Shows)?;
+    visit.check(ticket.user_id.parse().ok(), holdfast_ledger::entities::Permission::Shows)?;
     Ok(ticket)
 }
 

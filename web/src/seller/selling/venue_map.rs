@@ -130,8 +130,8 @@ fn file_of(show: &Show, segments: &[Segment]) -> Option<Vec<u8>> {
     table.write_record(["section", "row", "seat", "category", "x", "y"]).ok()?;
     for (at, points) in lines.into_iter().flatten() {
         let Segment { section, row, category_id, seats } = &segments[at];
-        let category = show.categories.iter().find(|category| category.id == *category_id);
-        let category = category.map_or("", |category| category.name.as_str());
+        let category = show.category(category_id);
+        let category = category.map_or("", |category| &*category.name);
         for (seat, point) in seats.iter().zip(points) {
             let (x, y) = (in_seats(point.x - corner.x), in_seats(point.y - corner.y));
             table.write_record([cell(section), cell(row), cell(&seat.label), cell(category), x, y]).ok()?;

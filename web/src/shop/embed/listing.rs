@@ -10,7 +10,6 @@ use super::rows::Row;
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::shop::shows::dates;
-use crate::ui::brand::Brand;
 use crate::ui::locale::page_tag;
 use crate::ui::script_texts::PerLanguage;
 use crate::ui::state::Pages;
@@ -39,9 +38,9 @@ impl Subject {
 
     async fn shows(self, api: &Api, now_ms: u64) -> Result<Vec<Show>, PageError> {
         match self {
-            Subject::Show(id) => Ok(vec![Show::read(api, &id.to_string()).await?]),
+            Subject::Show(id) => Ok(vec![api.show(id).await?]),
             Subject::Dates(id) => {
-                let show = Show::read(api, &id.to_string()).await?;
+                let show = api.show(id).await?;
                 let response = api.get(dates::path(&show, now_ms, DATES_MAX, "")).send().await?;
                 dates::listed(&show, now_ms, &response)
             }
@@ -70,7 +69,8 @@ impl Listing {
             Err(error) if error.status == StatusCode::NOT_FOUND => return Ok(None),
             shows => shows?.into_iter().map(Show::without_long_texts).collect(),
         };
-        let default_locale = Locale::of(Brand::current(pages).await.languages.first().map_or("en", String::as_str));
+        let default_locale =
+            Locale::of(crate::ui::brand::current(pages).await.languages().first().map_or("en", String::as_str));
         Ok(Some(Listing { subject, shows, default_locale, responses: PerLanguage::new() }))
     }
 

@@ -52,7 +52,7 @@ impl Row {
 
     /// Returns the row of a show among the dates of its production. It has its name if they have several.
     pub fn of_date(show: &Show, all: &[Show]) -> Row {
-        let name = if all.iter().all(|other| other.name == show.name) { "" } else { show.name.as_str() };
+        let name = if all.iter().all(|other| other.name == show.name) { "" } else { &*show.name };
         Row {
             title: period(show),
             detail: in_one_line(&[name.into(), show.place(), show.move_label()]),
@@ -63,7 +63,7 @@ impl Row {
     /// Returns the row of a show, and one for each price on its page. An open show has only its lowest price.
     pub fn of_show_and_prices(show: &Show) -> Vec<Row> {
         let head = Row::of_show(show);
-        let categories = show.categories.iter().filter(|category| has_prices(show) && category.capacity.0 > 0);
+        let categories = show.categories().iter().filter(|category| has_prices(show) && category.capacity > 0);
         let prices: Vec<Row> = categories.flat_map(|category| Row::of_prices(show, category)).collect();
         let head = if prices.is_empty() { head } else { Row { price: String::new(), ..head } };
         [vec![head], prices].concat()
@@ -71,13 +71,13 @@ impl Row {
 
     fn of_prices(show: &Show, category: &Category) -> Vec<Row> {
         let shortage = category.shortage();
-        let status = shortage.or(category.counts.is_scarce().then(|| t!("few-left")));
+        let status = shortage.or(category.counts().is_scarce().then(|| t!("few-left")));
         let days = kind_with_days("", &show.days_label(category), category.is_add_on());
         let row = |kind: Kind| Row {
             path: show.path(),
             // The note of a closed price says why it is closed.
             status: status.filter(|_| kind.is_open() || shortage.is_some()).unwrap_or_default().into(),
-            title: in_one_line(&[category.name.clone(), kind.name]),
+            title: in_one_line(&[category.name.to_string(), kind.name]),
             detail: in_one_line(&[days.clone(), if shortage.is_some() { String::new() } else { kind.note }]),
             price: kind.price,
         };

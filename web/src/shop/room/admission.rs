@@ -41,7 +41,7 @@ pub struct Admission {
 
 impl Admission {
     pub async fn read(visit: &Visit, show: &Show) -> Admission {
-        let expires_ms = if show.waiting_room { pass_expiry_ms(visit, &show.id).await } else { None };
+        let expires_ms = if show.waiting_room { pass_expiry_ms(visit, &show.id.to_string()).await } else { None };
         let start = show.sale_starts_at.as_ref().filter(|_| show.closed == Some(Closed::NotStarted));
         let now_ms = visit.now_ms();
         Admission {
@@ -57,7 +57,7 @@ impl Admission {
 
     /// Returns whether waiting in the room can get the visitor tickets.
     pub fn offers_room(&self, show: &Show) -> bool {
-        let has_tickets = show.counts.free.0 + show.counts.locked.0 > 0;
+        let has_tickets = show.free + show.locked > 0;
         self.needs_pass && has_tickets && matches!(show.closed, None | Some(Closed::NotStarted))
     }
 }

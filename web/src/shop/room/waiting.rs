@@ -13,20 +13,22 @@ use holdfast_api::for_pages::{cookies, room_cookie, room_cookie_name};
 use holdfast_language::t;
 use holdfast_ledger::entities::RoomToken;
 use holdfast_ledger::limits::ROOM_TURN_MS;
+use holdfast_model::rooms::{Position, TurnStatus, TurnView};
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use serde_json::json;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::admission::{Opening, pass_expiry_ms};
-use super::view::{Position, Room, route};
+use super::view::{Room, opening, read_room, route};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::Form;
 use crate::ui::money::Count;
+use crate::ui::money::Grouped;
 use crate::ui::visit::{Visit, go};
-use crate::ui::when::{self, Moment, MomentExt};
+use crate::ui::when::{self, MomentExt};
 
 /// The bounds of the interval at which a browser without JavaScript reloads the page, in seconds.
 const RELOAD_S_MIN: u64 = 5;
@@ -66,7 +68,7 @@ impl RoomPage {
     fn wait_s(&self) -> u64 {
         match &self.opening {
             Some(opening) => opening.left_s,
-            None => self.ahead.0 / self.room.pace.0.max(1),
+            None => self.ahead.0 / u64::from(self.room.pace.max(1)),
         }
     }
 
@@ -84,22 +86,9 @@ impl RoomPage {
     }
 }
 
-/// What has become of a token that was called.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Turn {
-    status: String,
-    ends_at: Option<Moment>,
-}
-
-impl Turn {
-    async fn read(visit: &Visit, show: &str, token: &RoomToken) -> Option<Turn> {
-        visit.api.get(format!("{}/turn?receipt={}", route(show), receipt(token))).uncounted().json().await.ok()
-    }
-
-    fn is_over(&self) -> bool {
-        self.status == "over"
-    }
+/// Returns what has become of a token that was called.
+async fn read_turn(visit: &Visit, show: &str, token: &RoomToken) -> Option<TurnView> {
+    visit.api.get(format!("{}/turn?receipt={}", route(show), receipt(token))).uncounted().json().await.ok()
 }
 
 /// Returns a token's subject and time, from which anybody can compute its rank.
@@ -133,20 +122,21 @@ async fn render(
     token: Option<&str>,
     error: Option<&PageError>,
 ) -> Result<Response, PageError> {
-    let Some(room) = Room::read(&visit.api, id).await?.filter(|room| !room.is("closed")) else {
+    let Some(room) = read_room(&visit.api, id).await?.filter(|room| !room.is("closed")) else {
         return Ok(to_show(id, ""));
     };
     let (signed, now_ms) = (token, visit.now_ms());
     let token = signed.and_then(unverified);
     let position = token.map(|token| room.position(&token));
     let turn = match (&token, &position) {
-        (Some(token), Some(Some(Position::Called))) => Turn::read(visit, id, token).await,
+        (Some(token), Some(Some(Position::Called))) => read_turn(visit, id, token).await,
         _ => None,
     };
-    if turn.as_ref().is_some_and(|turn| turn.status == "entered") && pass_expiry_ms(visit, id).await.is_some() {
+    if turn.as_ref().is_some_and(|turn| turn.status == TurnStatus::Entered) && pass_expiry_ms(visit, id).await.is_some()
+    {
         return Ok(to_show(id, ""));
     }
-    let is_over = turn.as_ref().is_some_and(Turn::is_over);
+    let is_over = turn.as_ref().is_some_and(|turn| turn.status == TurnStatus::Over);
     let (phase, ahead) = match position {
         _ if room.is("sold_out") => ("sold_out", 0),
         _ if is_over => ("join", 0),
@@ -161,7 +151,7 @@ async fn render(
         phase,
         token,
         ahead: Count(ahead),
-        opening: room.opening(now_ms),
+        opening: opening(&room, now_ms),
         turn_left_s: turn.and_then(|turn| turn.ends_at?.ms()).map_or(ROOM_TURN_MS, |ms| ms.saturating_sub(now_ms))
             / 1_000,
         alert: alert.unwrap_or_default().to_string(),
@@ -173,9 +163,9 @@ async fn render(
     }
     // The opening may have been postponed beyond the cookie's end.
     let renewed = signed.zip(shown.opening.as_ref());
-    if let Some(renewed) =
-        renewed.and_then(|(token, at)| room_cookie(&visit.pages.app, &shown.room.show_id, token, at.left_s * 1_000))
-    {
+    if let Some(renewed) = renewed.and_then(|(token, at)| {
+        room_cookie(&visit.pages.app, &shown.room.show_id.to_string(), token, at.left_s * 1_000)
+    }) {
         response.headers_mut().append(header::SET_COOKIE, renewed);
     }
     Ok(response)
@@ -214,7 +204,7 @@ pub async fn join(visit: Visit, Path(id): Path<String>, headers: HeaderMap, form
     }
     let kept = cookie(&visit, &headers, &id).and_then(unverified).filter(|_| form.get("again").is_empty());
     if let Some(token) = kept
-        && !Turn::read(&visit, &id, &token).await.is_some_and(|turn| turn.is_over())
+        && !read_turn(&visit, &id, &token).await.is_some_and(|turn| turn.status == TurnStatus::Over)
     {
         return Ok(to_show(&id, "/room"));
     }

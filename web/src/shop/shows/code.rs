@@ -18,7 +18,6 @@ use percent_encoding::percent_decode_str;
 
 use crate::client::api::{encoded, query, read_or_stale};
 use crate::client::error::PageError;
-use crate::ui::money::AmountExt;
 use crate::ui::views::{Category, Closed, NamedPrice, Show};
 use crate::ui::visit::Visit;
 
@@ -88,8 +87,8 @@ impl BuyersShow {
         };
         hide_closed(&mut show);
         open_presale(&mut show);
-        for category in show.categories.iter_mut().filter(|category| !category.sells_standard) {
-            let lowest = category.open_prices().min_by_key(|named| named.price.minor_in(&show.currency));
+        for category in show.categories.iter_mut().flatten().filter(|category| !category.sells_standard()) {
+            let lowest = category.open_prices().min_by_key(|named| named.price.minor(show.currency));
             category.price = lowest.map_or(category.price, |named| named.price);
         }
         let (is_valid, closed) = (takes_code(&show), show.discount.as_ref().and_then(|discount| discount.closed));
@@ -119,8 +118,8 @@ fn route(show: &str) -> String {
 /// staff, who also see a draft.
 async fn without_code(visit: &Visit, id: &str) -> Result<Show, PageError> {
     if visit.method.is_safe() && visit.reminders.unpaid.is_empty() {
-        let is_staff = |show: &Show| show.organiser_id.as_ref().is_some_and(|it| visit.may(it, Permission::View));
-        match visit.shared(id, Show::read(&visit.public_api(), id)).await {
+        let is_staff = |show: &Show| visit.may_for(show.organiser_id, Permission::View);
+        match visit.shared(id, visit.public_api().show(id)).await {
             Ok(show) if !is_staff(&show) => return Ok(Arc::unwrap_or_clone(show)),
             Err(error) if error.status != StatusCode::NOT_FOUND || visit.is_anonymous() => return Err(error),
             _ => {}
@@ -132,7 +131,7 @@ async fn without_code(visit: &Visit, id: &str) -> Result<Show, PageError> {
 /// Returns whether the code with which a show was read opens a price or gives a discount.
 fn takes_code(show: &Show) -> bool {
     show.open_discount().is_some()
-        || show.categories.iter().flat_map(|category| &category.prices).any(|named| named.needs_code)
+        || show.categories().iter().flat_map(|category| &category.prices).any(|named| named.needs_code())
 }
 
 /// Returns another date as a code opens it, or `None` if it opens nothing there. The code is valid for one date of the
@@ -141,7 +140,7 @@ pub async fn opened_by(visit: &Visit, date: &Show, code: &str) -> Option<Show> {
     if code.is_empty() {
         return None;
     }
-    let path = route(&date.id) + &query(&[(CODE, code), REPLACING]);
+    let path = route(&date.id.to_string()) + &query(&[(CODE, code), REPLACING]);
     let mut date: Show = visit.api.get(path).uncounted().json().await.ok()?;
     hide_closed(&mut date);
     open_presale(&mut date);
@@ -151,30 +150,32 @@ pub async fn opened_by(visit: &Visit, date: &Show, code: &str) -> Option<Show> {
 
 /// Gives a show the lowest price that anybody with its discount gets.
 fn lower_lowest_price(show: &mut Show) {
-    let for_all = show.categories.iter().filter(|category| !category.by_name_only);
+    let for_all = show.categories().iter().filter(|category| category.by_name_only.is_none());
     let prices = for_all.filter_map(Category::discounted_amount).copied().chain(show.lowest_price);
-    show.lowest_price = prices.min_by_key(|price| price.minor_in(&show.currency));
+    show.lowest_price = prices.min_by_key(|price| price.minor(show.currency));
 }
 
 /// Removes what needs another code. The API sends that to the organiser's staff, who are to see the buyers' page.
 fn hide_closed(show: &mut Show) {
-    for category in &mut show.categories {
+    let Some(categories) = &mut show.categories else { return };
+    for category in categories.iter_mut() {
         category.prices.retain(|named| named.closed != Some(PriceClosed::Code));
     }
-    show.categories.retain(|category| category.sells_standard || !category.prices.is_empty());
+    categories.retain(|category| category.sells_standard() || !category.prices.is_empty());
 }
 
 /// Opens a show whose sale has not started, with only the prices and categories that its presale offers now.
 fn open_presale(show: &mut Show) {
-    let is_presale = |named: &NamedPrice| named.needs_code && named.from.is_some();
+    let is_presale = |named: &NamedPrice| named.needs_code() && named.from.is_some();
     let has_presale = |category: &Category| category.open_prices().any(is_presale);
-    if show.closed != Some(Closed::NotStarted) || !show.categories.iter().any(has_presale) {
+    if show.closed != Some(Closed::NotStarted) || !show.categories().iter().any(has_presale) {
         return;
     }
-    show.categories.retain(has_presale);
-    for category in &mut show.categories {
+    let categories = show.categories.get_or_insert_default();
+    categories.retain(has_presale);
+    for category in categories {
         category.prices.retain(is_presale);
-        category.sells_standard = false;
+        category.code_only = Some(true);
     }
     (show.closed, show.waiting_room) = (None, false);
 }

@@ -3,14 +3,13 @@
 use std::sync::Arc;
 
 use askama::Template;
-use axum::extract::{Path, Query};
+use axum::extract::Path;
 use axum::response::Response;
 use holdfast_intake::moment;
 use http::Uri;
-use serde::Deserialize;
 
 use super::code::{BuyersShow, CODE, opened_by};
-use crate::client::api::{ApiResponse, query};
+use crate::client::api::{ApiResponse, parameter, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::{Card, Show};
@@ -43,7 +42,7 @@ pub fn path(show: &Show, now_ms: u64, limit: &str, cursor: &str) -> String {
     let from = moment::rfc3339(now_ms.saturating_sub(selling_ms)).unwrap_or_default();
     let (list, name) = match show.is_organised() {
         true => (format!("/api{}/dates", show.path()), ""),
-        false => ("/api/shows".to_string(), show.name.as_str()),
+        false => ("/api/shows".to_string(), &*show.name),
     };
     format!("{list}{}", query(&[("name", name), ("from", from.as_str()), ("limit", limit), ("cursor", cursor)]))
 }
@@ -81,17 +80,10 @@ struct AllDatesPage {
     is_filtered: bool,
 }
 
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Position {
-    cursor: String,
-}
-
 /// `GET /shows/{id}/dates`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
-    let Query(position) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
     let BuyersShow { show, code } = BuyersShow::read(&visit, &id).await?;
-    let (dates, next) = coming(&visit, &show, ROWS, &position.cursor).await?;
+    let (dates, next) = coming(&visit, &show, ROWS, &parameter(&uri, "cursor")).await?;
     let next = next.map(|cursor| format!("{}/dates{}", show.path(), query(&[("cursor", &cursor)])));
     let card = Card { dates: cards(&visit, &dates, &code.valid).await, ..Card::of(&show) };
     ok(&AllDatesPage { chrome: Chrome::new(&visit, "home"), card, next, is_filtered: false })

@@ -46,12 +46,11 @@ impl Heading {
             address: show.full_address(),
             end: show.end_label(),
             was: show.move_label(),
-            description: show.description.clone(),
+            description: show.description.as_deref().unwrap_or_default().into(),
             refund_rule: if show.is_organised() { show.refund_label(visit.now_ms()) } else { String::new() },
             organiser: show.seller_name().into(),
             organiser_page: show
                 .organiser_id
-                .as_ref()
                 .filter(|_| show.seller.is_some() && !show.is_draft())
                 .map(|id| format!("/organisers/{id}")),
             logo: show.seller.as_ref().and_then(|seller| seller.logo.clone()),
@@ -63,7 +62,7 @@ impl Heading {
             has_more_dates: false,
         };
         // The page works without the other dates.
-        if show.may_have_other_dates
+        if show.other_dates != Some(false)
             && let Ok((mut dates, next)) = dates::coming(visit, show, DATES, "").await
         {
             dates.retain(|date| date.id != show.id);

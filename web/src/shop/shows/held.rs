@@ -6,7 +6,7 @@ use holdfast_language::t;
 
 use crate::client::api::encoded;
 use crate::ui::money::Count;
-use crate::ui::views::{Order, Place, Standing, Ticket};
+use crate::ui::views::{Order, Place, Ticket};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -68,9 +68,9 @@ async fn own_pages(visit: &Visit, tickets: &[Ticket]) -> BTreeMap<String, OwnPag
     let mut own: BTreeMap<String, OwnPage> =
         sold.map(|ticket| of_ticket(&ticket.id, t!("event-you-sell-it"))).collect();
     let places: Vec<Place> = visit.api.get("/api/line").uncounted().json().await.unwrap_or_default();
-    for place in places.iter().filter(|place| place.status != Standing::Elsewhere) {
+    for place in places.iter().filter(|place| place.is_in_line()) {
         let words = if place.is_offered() { t!("event-it-is-your-turn") } else { t!("event-your-place-in-line") };
-        own.extend([of_ticket(&place.ticket_id, words)]);
+        own.extend([of_ticket(&place.ticket_id.to_string(), words)]);
     }
     let orders: Vec<Order> = visit.api.get(ORDERS).uncounted().json().await.unwrap_or_default();
     for order in orders.iter().filter(|order| order.is_payable() || order.is_with_bank()) {

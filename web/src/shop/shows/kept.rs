@@ -41,18 +41,18 @@ impl KeptChoice {
 
     fn of_unpaid(visit: &Visit, show: &Show) -> KeptChoice {
         let (mut fields, mut numbers) = (Vec::new(), BTreeMap::<String, usize>::new());
-        for line in unpaid::lines(visit, &show.id) {
-            let category = show.categories.iter().find(|it| it.id.parse().ok() == line.category.category_id);
+        for line in unpaid::lines(visit, &show.id.to_string()) {
+            let category = show.categories().iter().find(|it| Some(it.id) == line.category.category_id);
             let Some(category) = category else { continue };
             let is_chosen = |name: &str| Some(name) == line.category.price_name.as_deref();
-            let named = category.prices.iter().position(|it| !it.is_step && is_chosen(&it.name));
+            let named = category.prices.iter().position(|it| !it.is_step() && is_chosen(&it.name));
             if !category.seated {
                 *numbers.entry(field_of(category, named)).or_default() += 1;
                 continue;
             }
             fields.push(("seat".into(), format!("{}=", line.id)));
             if let Some(named) = named.map(|at| &category.prices[at]) {
-                let price = format!("{}={}", named.price.plain(&show.currency), named.name);
+                let price = format!("{}={}", named.price.plain(show.currency.code()), named.name);
                 fields.push((format!("{PRICE}{}", line.id), price));
             }
         }

@@ -14,7 +14,7 @@ use crate::shop::placing::{self, Placed};
 use crate::ui::form::Form;
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::steps::amounts;
-use crate::ui::views::{Category, NamedPrice, Show};
+use crate::ui::views::{Category, NamedPrice, Show, discounted_prices};
 use crate::ui::visit::Visit;
 
 /// The largest party that the ledger seats together.
@@ -69,12 +69,13 @@ fn note(show: &Show, named: &NamedPrice) -> String {
 }
 
 fn minor(show: &Show, price: &Amount) -> u64 {
-    price.minor_in(&show.currency).unwrap_or_default()
+    price.minor(show.currency).unwrap_or_default()
 }
 
 /// Returns the steps of a category, also those that are not on sale, the lowest first.
 fn steps<'a>(show: &Show, category: &'a Category) -> Vec<&'a NamedPrice> {
-    let mut steps: Vec<_> = category.prices.iter().filter(|named| named.is_step && category.sells_standard).collect();
+    let mut steps: Vec<_> =
+        category.prices.iter().filter(|named| named.is_step() && category.sells_standard()).collect();
     steps.sort_by_key(|named| minor(show, &named.price));
     steps
 }
@@ -93,8 +94,10 @@ pub fn steps_note(show: &Show, category: &Category) -> String {
         }
     });
     let later: Vec<String> = later.chain(current.map(|_| show.price(&category.price))).collect();
-    let now =
-        current.into_iter().flat_map(|named| [named.name.clone(), note(show, named)]).filter(|part| !part.is_empty());
+    let now = current
+        .into_iter()
+        .flat_map(|named| [named.name.to_string(), note(show, named)])
+        .filter(|part| !part.is_empty());
     let later = later.into_iter().reduce(|first, next| t!("event-first-then-next", first, next));
     now.chain(later.map(|prices| t!("later-prices", prices))).collect::<Vec<_>>().join(". ")
 }
@@ -106,7 +109,7 @@ impl Kind {
             name: String::new(),
             price: show.price(price),
             discounted: String::new(),
-            plain: price.plain(&show.currency),
+            plain: price.plain(show.currency.code()),
             minor: minor(show, price),
             note: String::new(),
             most: PARTY_MAX,
@@ -121,16 +124,16 @@ impl Kind {
     fn all(show: &Show, category: &Category) -> Vec<Kind> {
         let standard = Kind::new(show, standard_field(category), &category.price);
         let named = category.prices.iter().enumerate();
-        let named = named.filter(|(_, named)| named.closed != Some(PriceClosed::Ended) || named.needs_code);
+        let named = named.filter(|(_, named)| named.closed != Some(PriceClosed::Ended) || named.needs_code());
         let named = named.map(|(number, named)| Kind {
-            name: named.name.clone(),
+            name: named.name.to_string(),
             note: note(show, named),
             most: if named.closed.is_some() { 0 } else { named.left.map_or(PARTY_MAX, |left| left as usize) },
-            is_for_all: !named.is_concession() && (named.needs_code || minor(show, &named.price) > 0),
-            needs_code: named.needs_code,
+            is_for_all: !named.is_concession() && (named.needs_code() || minor(show, &named.price) > 0),
+            needs_code: named.needs_code(),
             ..Kind::new(show, named_field(category, number), &named.price)
         });
-        category.sells_standard.then_some(standard).into_iter().chain(named).collect()
+        category.sells_standard().then_some(standard).into_iter().chain(named).collect()
     }
 
     /// Returns the kinds that a buyer chooses from. The first has the current price, in place of all steps.
@@ -183,14 +186,15 @@ pub fn is_number(field: &str) -> bool {
 
 /// Returns a category with all its prices, so that a change since the buyer saw them is noticed.
 pub fn fingerprint(show: &Show, category: &Category) -> String {
-    let named = category.prices.iter().map(|named| format!("{}:{}", named.name, named.price.plain(&show.currency)));
-    let standard = if category.sells_standard { category.price.plain(&show.currency) } else { String::new() };
+    let named =
+        category.prices.iter().map(|named| format!("{}:{}", named.name, named.price.plain(show.currency.code())));
+    let standard = if category.sells_standard() { category.price.plain(show.currency.code()) } else { String::new() };
     let current = category.current_prices().next().and_then(|price| price.name.as_deref()).map(String::from);
     std::iter::once(format!("{}={standard}", category.id)).chain(named).chain(current).collect::<Vec<_>>().join(",")
 }
 
 pub fn party_max(show: &Show) -> usize {
-    show.tickets_per_buyer_max.unwrap_or(PARTY_MAX).clamp(1, PARTY_MAX)
+    show.tickets_per_buyer_max.map_or(PARTY_MAX, |max| max as usize).clamp(1, PARTY_MAX)
 }
 
 /// Returns whether a form has a number for each kind. That of a waiting list has one category, and the size of the party.
@@ -239,7 +243,7 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value,
     }
     let (tickets, seen) = match is_by_kind(form) {
         true => (count(&standard_field(category)) + named.len(), form.get(&format!("{SEEN}{}", category.id))),
-        false if category.id == category_id(form) => (quantity(form), form.get("category")),
+        false if category.has_id(category_id(form)) => (quantity(form), form.get("category")),
         false => (0, ""),
     };
     if tickets == 0 {
@@ -254,8 +258,8 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value,
     let current: Vec<_> = category.current_prices().take(tickets - named.len()).collect();
     let standard = (named.len() + current.len() < tickets).then_some(&category.price);
     let prices = named.iter().map(|named| &named.price).chain(current.iter().map(|it| &it.price)).chain(standard);
-    let highest = prices.max_by_key(|price| price.minor_in(&show.currency)).map(|price| price.plain(&show.currency));
-    let names = named.iter().map(|named| named.name.as_str()).chain(current.iter().filter_map(|it| it.name.as_deref()));
+    let highest = prices.max_by_key(|price| price.minor(show.currency)).map(|price| price.plain(show.currency.code()));
+    let names = named.iter().map(|named| &*named.name).chain(current.iter().filter_map(|it| it.name.as_deref()));
     let names: Vec<&str> = names.collect();
     let party = json!({ "quantity": tickets, "categoryId": category.id, "maxPrice": highest, "priceNames": names });
     Ok(Some((party, current.first().map(|it| &it.name) != current.last().map(|it| &it.name))))
@@ -268,7 +272,8 @@ pub async fn standing_parties(visit: &Visit, id: &str, form: &Form) -> Result<(V
         return Ok((Vec::new(), false));
     }
     let show = BuyersShow::read(visit, id).await?.show;
-    let seated = show.categories.iter().filter(|it| it.seated).map(|it| quantity_of(form.fields(), &it.id));
+    let seated =
+        show.categories().iter().filter(|it| it.seated).map(|it| quantity_of(form.fields(), &it.id.to_string()));
     parties(
         &show,
         form,
@@ -285,7 +290,7 @@ fn parties(
     tickets: usize,
 ) -> Result<(Vec<Value>, bool), PageError> {
     // The pages of an order lead with its first line, which should admit.
-    let mut categories = Vec::from_iter(show.categories.iter().filter(|category| is_wanted(category)));
+    let mut categories = Vec::from_iter(show.categories().iter().filter(|category| is_wanted(category)));
     categories.sort_by_key(|category| category.is_add_on());
     let parties = categories.into_iter().filter_map(|category| party(show, category, form).transpose());
     let (parties, passes_limit): (Vec<Value>, Vec<bool>) = parties.collect::<Result<_, _>>()?;
@@ -317,7 +322,7 @@ impl Choice {
 pub fn check_discount(show: &Show, form: &Form) -> Result<(), PageError> {
     let seen = form.get(SEEN_DISCOUNT);
     // A code that has ended has a message of its own.
-    let is_same = seen.is_empty() || show.open_discount().is_none() || seen == show.discounted_prices();
+    let is_same = seen.is_empty() || show.open_discount().is_none() || seen == discounted_prices(show);
     if is_same { Ok(()) } else { Err(PageError::bad("price_changed", t!(PRICE_CHANGED))) }
 }
 
@@ -329,15 +334,15 @@ pub async fn choice(visit: &Visit, id: &str, form: &Form) -> Result<Choice, Page
         return Err(PageError::bad("wrong_code", code.problem));
     }
     check_discount(&show, form)?;
-    if !is_by_kind(form) && show.categories.iter().all(|category| category.id != category_id(form)) {
+    if !is_by_kind(form) && show.category(category_id(form)).is_none() {
         return Err(PageError::bad("required", t!("event-choose-one-categories")));
     }
-    let add_ons = show.categories.iter().filter(|it| it.is_add_on()).map(|it| quantity_in(form, &it.id));
+    let add_ons = show.categories().iter().filter(|it| it.is_add_on()).map(|it| quantity_in(form, &it.id.to_string()));
     if quantity(form) == 0 || add_ons.fold(quantity(form), usize::saturating_sub) > party_max(&show) {
         return Err(PageError::bad("invalid", &t!("event-choose-to-count-tickets", count = party_max(&show))));
     }
     let (parties, passes_limit) = parties(&show, form, |_| true, quantity(form))?;
-    check_released(visit, &show.id, form).await?;
+    check_released(visit, &show.id.to_string(), form).await?;
     let body = json!({ "parties": parties, CODE: code.valid });
     Ok(Choice { path: format!("/api{}/orders", show.path()), body, passes_limit })
 }

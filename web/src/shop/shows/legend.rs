@@ -3,7 +3,6 @@
 use std::collections::{BTreeSet, HashMap};
 
 use crate::ui::money;
-use crate::ui::money::AmountExt;
 use crate::ui::views::{Category, Show};
 
 /// The price colours in the stylesheet.
@@ -56,23 +55,27 @@ pub struct Legend {
 impl Legend {
     /// Returns the legend of an organised show. The keys are the ids of its seated categories.
     pub fn of_categories(show: &Show) -> Legend {
-        Legend::of(show, show.categories.iter().filter(|category| category.capacity.0 > 0))
+        Legend::of(show, show.categories().iter().filter(|category| category.capacity > 0))
     }
 
     /// Returns the same with the categories whose seats are all kept back. They come last, so the colours stay.
     pub fn for_staff(show: &Show) -> Legend {
-        let with = |has_seats: bool| show.categories.iter().filter(move |it| (it.capacity.0 > 0) == has_seats);
+        let with = |has_seats: bool| show.categories().iter().filter(move |it| (it.capacity > 0) == has_seats);
         Legend::of(show, with(true).chain(with(false)))
     }
 
     fn of<'a>(show: &Show, categories: impl Iterator<Item = &'a Category>) -> Legend {
         let mut legend = Legend::default();
         for category in categories.filter(|category| category.seated) {
-            let minor = category.current_amount().minor_in(&show.currency).unwrap_or_default();
-            legend.add_class(category.id.clone(), minor, &show.currency);
+            let minor = category.current_amount().minor(show.currency).unwrap_or_default();
+            legend.add_class(category.id.to_string(), minor, show.currency.code());
             legend.add_swatch(&category.name, show.price(category.current_amount()));
             if let Some(discounted) = category.discounted_amount() {
-                legend.lower(&category.id, discounted.minor_in(&show.currency).unwrap_or_default(), &show.currency);
+                legend.lower(
+                    &category.id.to_string(),
+                    discounted.minor(show.currency).unwrap_or_default(),
+                    show.currency.code(),
+                );
             }
         }
         legend

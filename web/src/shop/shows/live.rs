@@ -14,8 +14,9 @@ use crate::ui::state::Pages;
 /// `GET /shows/{id}/seats/free`: returns the fingerprint of the page's seats, a space, and `1` or `0` for each.
 pub async fn free_seats(State(pages): State<Pages>, Path(id): Path<String>, uri: Uri) -> Response {
     let Query(view) = Query::<View>::try_from_uri(&uri).unwrap_or_default();
+    let Ok(id) = id.parse() else { return StatusCode::BAD_REQUEST.into_response() };
     let api = Api::anonymous(pages.api.clone()).local();
-    let plan = match pages.cache::<PlanCache>().plan(&api, &id, view.section.as_deref()).await {
+    let plan = match pages.cache::<PlanCache>().plan(&api, id, view.section.as_deref()).await {
         Ok(plan) => plan,
         Err(error) => return error.status.into_response(),
     };

@@ -93,26 +93,25 @@ impl SeatMap {
         let (cache, api) = (&visit.pages.cache::<PlanCache>(), visit.public_api());
         // Only its organiser may see a draft.
         let (sections, venue) = match show.is_draft() {
-            true => (
-                Arc::new(read_sections(&visit.api, &show.id).await?),
-                Arc::new(read_venue(&visit.api, &show.id).await?),
-            ),
-            false => (cache.sections(&api, &show.id).await?, cache.venue(&api, &show.id).await?),
+            true => {
+                (Arc::new(read_sections(&visit.api, show.id).await?), Arc::new(read_venue(&visit.api, show.id).await?))
+            }
+            false => (cache.sections(&api, show.id).await?, cache.venue(&api, show.id).await?),
         };
         // The show leaves out the categories that need a code.
         let seats = show.seats().max(sections.iter().flat_map(|it| &it.categories).map(|stock| stock.free).sum());
         let plan = match (has_seats(&mut view, seats, &sections)?, show.is_draft()) {
             (false, _) => None,
-            (true, true) => Some(Arc::new(read_plan(&visit.api, &show.id, view.section.as_deref()).await?)),
-            (true, false) => Some(cache.plan(&api, &show.id, view.section.as_deref()).await?),
+            (true, true) => Some(Arc::new(read_plan(&visit.api, show.id, view.section.as_deref()).await?)),
+            (true, false) => Some(cache.plan(&api, show.id, view.section.as_deref()).await?),
         };
         let map = SeatMap::new(show.path(), view, Legend::of_categories(show), &sections, plan, venue)?;
         Ok(SeatMap {
             is_large: seats > WHOLE_SEATS_MAX,
             is_live: !show.is_draft(),
-            own: unpaid::lines(visit, &show.id).iter().map(|line| line.id.to_string()).collect(),
+            own: unpaid::lines(visit, &show.id.to_string()).iter().map(|line| line.id.to_string()).collect(),
             is_open: show.closed.is_none(),
-            seats_max: show.tickets_per_buyer_max,
+            seats_max: show.tickets_per_buyer_max.map(|max| max as usize),
             drawn: Some(visit.pages.cache::<DrawnSeats>()),
             ..map
         })
@@ -126,9 +125,9 @@ impl SeatMap {
         mut view: View,
         staff: StaffSeats,
     ) -> Result<SeatMap, PageError> {
-        let (sections, venue) = (read_sections(&visit.api, &show.id).await?, read_venue(&visit.api, &show.id).await?);
+        let (sections, venue) = (read_sections(&visit.api, show.id).await?, read_venue(&visit.api, show.id).await?);
         let plan = match has_seats(&mut view, show.seats(), &sections)? {
-            true => Some(Arc::new(read_plan(&visit.api, &show.id, view.section.as_deref()).await?)),
+            true => Some(Arc::new(read_plan(&visit.api, show.id, view.section.as_deref()).await?)),
             false => None,
         };
         let map = SeatMap::new(show.path(), view, Legend::for_staff(show), &sections, plan, Arc::new(venue))?;
@@ -155,11 +154,11 @@ impl SeatMap {
         tickets: impl Iterator<Item = &'a Ticket>,
         mut view: View,
     ) -> Result<SeatMap, PageError> {
-        let seats = NumberedSeats::new(tickets.filter(|ticket| ticket.currency == show.currency));
+        let seats = NumberedSeats::new(tickets.filter(|ticket| ticket.currency == show.currency.code()));
         let sections = seats.sections();
         let plan =
             has_seats(&mut view, seats.count(), &sections)?.then(|| Arc::new(seats.plan(view.section.as_deref())));
-        let legend = Legend::of_prices(&seats.prices(), &show.currency);
+        let legend = Legend::of_prices(&seats.prices(), show.currency.code());
         let map = SeatMap::new(show.path(), view, legend, &sections, plan, Arc::default())?;
         Ok(SeatMap { is_open: show.closed.is_none(), ..map })
     }
@@ -245,7 +244,7 @@ impl SeatMap {
     pub async fn refresh(&mut self, visit: &Visit, show: &Show) -> Result<(), PageError> {
         if show.is_organised() && !show.is_draft() && self.plan.as_ref().is_some_and(|plan| plan.parts.len() == 1) {
             let cache = visit.pages.cache::<PlanCache>();
-            self.plan = Some(cache.fresh_plan(&visit.public_api(), &show.id, self.view.section.as_deref()).await?);
+            self.plan = Some(cache.fresh_plan(&visit.public_api(), show.id, self.view.section.as_deref()).await?);
         }
         Ok(())
     }

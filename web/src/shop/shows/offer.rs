@@ -1,8 +1,7 @@
 //! One category of an organised show, as it is offered to a party.
 
 use holdfast_language::t;
-use holdfast_model::labels::seats_label;
-use serde::Deserialize;
+use holdfast_model::seat_maps::SeatOffer;
 
 use super::kinds::{Kind, PARTY_MAX, fingerprint, party_max, standard_field};
 use crate::client::api::query;
@@ -10,29 +9,16 @@ use crate::ui::views::{Category, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::Moment;
 
-/// The seats that the party would get in a category.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct BestSeats {
-    pub category_id: String,
-    pub section: String,
-    pub row: String,
-    pub seats: Vec<String>,
-    pub ticket_ids: Vec<String>,
-}
-
-impl BestSeats {
-    /// Returns those of all categories. The page works without them, so a failure gives none. The caller has found
-    /// the `code` valid.
-    pub async fn read(visit: &Visit, show: &Show, quantity: usize, code: &str) -> Vec<BestSeats> {
-        if show.seats() == 0 || show.closed.is_some() {
-            return Vec::new();
-        }
-        let quantity = quantity.to_string();
-        let pairs = [("quantity", quantity.as_str()), ("code", code)];
-        let path = format!("/api/shows/{}/offers{}", show.id, query(&pairs));
-        visit.shared_response(&path).await.and_then(|response| response.json()).unwrap_or_default()
+/// Returns those of all categories. The page works without them, so a failure gives none. The caller has found
+/// the `code` valid.
+pub async fn best_seats(visit: &Visit, show: &Show, quantity: usize, code: &str) -> Vec<SeatOffer<'static>> {
+    if show.seats() == 0 || show.closed.is_some() {
+        return Vec::new();
     }
+    let quantity = quantity.to_string();
+    let pairs = [("quantity", quantity.as_str()), ("code", code)];
+    let path = format!("/api/shows/{}/offers{}", show.id, query(&pairs));
+    visit.shared_response(&path).await.and_then(|response| response.json()).unwrap_or_default()
 }
 
 pub struct Offer {
@@ -66,7 +52,7 @@ pub struct Offer {
 }
 
 fn shortage(category: &Category, wanted: usize) -> Option<String> {
-    match (category.shortage(), category.largest_group) {
+    match (category.shortage(), category.largest_group as usize) {
         (Some(words), _) => Some(words.to_string()),
         (None, largest) if largest >= wanted => None,
         (None, 1) if category.seated => Some(t!("event-only-single-seats-left").into()),
@@ -91,37 +77,36 @@ impl Offer {
         self.add_on_max.unwrap_or(party_max(show)).min(self.largest).min(kind.most)
     }
 
-    pub fn new(show: &Show, category: &Category, wanted: usize, best: &[BestSeats]) -> Offer {
+    pub fn new(show: &Show, category: &Category, wanted: usize, best: &[SeatOffer]) -> Offer {
         let kinds = Kind::of(show, category);
         let shortage = shortage(category, if category.is_add_on() { 1 } else { wanted });
         let best = best.iter().find(|best| best.category_id == category.id);
-        let place = best.map(|best| {
-            let section = if best.section == category.name { "" } else { &best.section };
-            seats_label(section, &best.row, &best.seats.iter().map(String::as_str).collect::<Vec<_>>())
-        });
+        let place = best.map(|best| best.label(if best.section == category.name { "" } else { &best.section }));
         let limit = category.buyer_limit.map_or(PARTY_MAX, |limit| PARTY_MAX.min(limit as usize));
         let add_on_max = category.is_add_on().then_some(limit);
         Offer {
-            id: category.id.clone(),
+            id: category.id.to_string(),
             value: fingerprint(show, category),
-            name: category.name.clone(),
+            name: category.name.to_string(),
 
             is_seated: category.seated,
             place: place.unwrap_or_default(),
-            ticket_ids: best.map(|best| best.ticket_ids.join(" ")).unwrap_or_default(),
+            ticket_ids: best
+                .map(|best| Vec::from_iter(best.ticket_ids.iter().map(ToString::to_string)).join(" "))
+                .unwrap_or_default(),
             kinds,
             standard_field: standard_field(category),
-            sells_standard: category.sells_standard,
-            largest: if category.has_ended { 0 } else { category.largest_group },
-            can_wait: category.sells_standard
-                && !category.has_ended
-                && category.largest_group < category.buyer_limit.and(add_on_max).unwrap_or(party_max(show))
-                && category.counts.free.0 < category.capacity.0,
+            sells_standard: category.sells_standard(),
+            largest: if category.has_ended() { 0 } else { category.largest_group as usize },
+            can_wait: category.sells_standard()
+                && !category.has_ended()
+                && (category.largest_group as usize) < category.buyer_limit.and(add_on_max).unwrap_or(party_max(show))
+                && category.free < category.capacity,
             shortage,
-            is_scarce: category.counts.is_scarce(),
-            by_name_only: category.by_name_only,
+            is_scarce: category.counts().is_scarce(),
+            by_name_only: category.by_name_only.is_some(),
             days: match &category.sale_ends_at {
-                Some(end) if !category.has_ended => sale_end(show, end),
+                Some(end) if !category.has_ended() => sale_end(show, end),
                 _ => show.days_label(category),
             },
             add_on_max,

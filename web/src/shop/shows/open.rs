@@ -53,15 +53,15 @@ impl OpenShow {
         let mut listing = OpenShow {
             heading: Heading::of(visit, show, "").await,
             seat: show.as_seat(),
-            currency: show.currency.clone(),
+            currency: show.currency.to_string(),
             stock: visit.pages.cache::<StockCache>().get(visit, show).await?,
-            free: show.counts.free.0,
+            free: show.free.into(),
             held: HeldTickets::default(),
         };
-        if listing.free <= listing.own(visit) && show.counts.locked.0 > 0 && show.closed.is_none() {
+        if listing.free <= listing.own(visit) && show.locked > 0 && show.closed.is_none() {
             let path = format!("/api/shows/{}/tickets?status=locked&limit={}", show.id, held::SHOWN_MAX);
             let tickets = visit.api.get(path).uncounted().json().await.unwrap_or_default();
-            listing.held = HeldTickets::of(visit, tickets, show.counts.locked).await;
+            listing.held = HeldTickets::of(visit, tickets, show.counts().locked).await;
         }
         Ok(listing)
     }
@@ -246,7 +246,7 @@ async fn hold_group(visit: Visit, id: String, form: Form) -> Result<Response, Pa
             Err(error) if error.is_correctable() => error,
             Err(error) => return Err(error),
         };
-        let show = Show::read(&visit.api, &id).await?;
+        let show = visit.api.show(&id).await?;
         let listing = OpenShow::of_show(&visit, &show).await?;
         let is_lost = LOST.contains(&error.code());
         // Only a cached stock still has the ticket as it was shown.

@@ -14,7 +14,7 @@ use super::heading::{Heading, quantities};
 use super::kept::KeptChoice;
 use super::kinds::{Kind, PRICE_CHANGED, category_id, choice, party_max, quantity};
 use super::map::SeatMap;
-use super::offer::{BestSeats, Offer};
+use super::offer::{Offer, best_seats};
 use super::refusal;
 use super::seat_map;
 use super::seat_prices::SeatPrices;
@@ -27,7 +27,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{self, AmountExt};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Order, Show, Waiting, WaitingExt};
+use crate::ui::views::{Order, Show, Waiting, discount_json};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]
@@ -81,7 +81,7 @@ impl OrganisedPage {
     }
 
     fn includes_tax(&self) -> bool {
-        self.show.categories.iter().any(|category| !category.tax_rate.is_empty())
+        self.show.categories().iter().any(|category| !category.tax_rate().is_empty())
     }
 
     fn colour(&self, offer: &Offer) -> Option<usize> {
@@ -89,7 +89,7 @@ impl OrganisedPage {
     }
 
     fn money_pattern(&self) -> String {
-        money::pattern(&self.show.currency)
+        money::pattern(self.show.currency.code())
     }
 
     /// Returns a value that changes with the offers, so that an open page replaces their form.
@@ -98,7 +98,7 @@ impl OrganisedPage {
             let kinds: Vec<_> = offer.kinds.iter().map(|kind| (kind.is_open(), &kind.steps)).collect();
             format!("{} {} {:?} {kinds:?}", offer.value, offer.ticket_ids, offer.shortage)
         });
-        let discount = self.show.discount_json().unwrap_or_default();
+        let discount = discount_json(&self.show).unwrap_or_default();
         let released: String = self.released.iter().map(|order| order.id.as_str()).collect();
         xxh3_64(format!("{} {}{discount}{released}", self.is_open(), offers.collect::<String>()).as_bytes())
     }
@@ -123,7 +123,7 @@ impl OrganisedPage {
     }
 
     fn needs_sign_in(&self) -> bool {
-        self.show.requires_verified_account && self.chrome.account().is_none()
+        self.show.needs_verified_account() && self.chrome.account().is_none()
     }
 
     fn can_order(&self) -> bool {
@@ -142,15 +142,15 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
     let BuyersShow { mut show, code } = read;
     unpaid::free_own(visit, &mut show);
     let kept = KeptChoice::read(visit, &show);
-    let admitting = || show.categories.iter().filter(|category| !category.is_add_on());
+    let admitting = || show.categories().iter().filter(|category| !category.is_add_on());
     let is_for_one = show.discount.as_ref().is_some_and(|discount| discount.left == Some(1))
         || admitting().map(|category| category.largest_group).max() == Some(1)
-        || admitting().all(|category| category.capacity.0 <= 1);
-    let chosen = admitting().map(|category| kept.quantity_in(&category.id)).fold(0, usize::saturating_add);
+        || admitting().all(|category| category.capacity <= 1);
+    let chosen = admitting().map(|category| kept.quantity_in(&category.id.to_string())).fold(0, usize::saturating_add);
     let wanted = [chosen, tickets].into_iter().find(|count| *count > 0).unwrap_or(if is_for_one { 1 } else { 2 });
     let wanted = wanted.min(party_max(&show));
-    let stocked = show.categories.iter().filter(|category| category.capacity.0 > 0);
-    let best = BestSeats::read(visit, &show, wanted, &code.valid).await;
+    let stocked = show.categories().iter().filter(|category| category.capacity > 0);
+    let best = best_seats(visit, &show, wanted, &code.valid).await;
     let mut offers: Vec<Offer> = stocked.map(|category| Offer::new(&show, category, wanted, &best)).collect();
     offers.sort_by_key(|offer| offer.is_add_on);
     // Without the map, the page still sells the best seats.
@@ -168,9 +168,9 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
     let has_code = |kind: &Kind| (kind.needs_code || !kind.discounted.is_empty()) && kind.is_open();
     let first = fitting().find(|offer| offer.kinds.iter().any(has_code));
     let first = first.or_else(|| fitting().next());
-    let has_waiting = visit.account().is_some() && show.categories.iter().any(|category| category.waiting.0 > 0);
-    let mut waiting = if has_waiting { Waiting::all(&visit.api).await } else { Vec::new() };
-    waiting.retain(|place| Ok(place.show_id) == show.id.parse());
+    let has_waiting = visit.account().is_some() && show.categories().iter().any(|category| category.waiting > 0);
+    let mut waiting = if has_waiting { visit.api.waiting_places().await } else { Vec::new() };
+    waiting.retain(|place| place.show_id == show.id);
     let mut shown = OrganisedPage {
         chrome: Chrome::new(visit, "home"),
         heading: Heading::of(visit, &show, &code.valid).await,
@@ -182,13 +182,10 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
         seat_prices,
         map,
         waiting,
-        is_organiser: show
-            .organiser_id
-            .as_ref()
-            .is_some_and(|organiser| visit.may(organiser, holdfast_ledger::entities::Permission::View)),
+        is_organiser: visit.may_for(show.organiser_id, holdfast_ledger::entities::Permission::View),
         admission: Admission::read(visit, &show).await,
         // The order asks again if they cannot be read.
-        released: unpaid::released(visit, &show.id).await.unwrap_or_default(),
+        released: unpaid::released(visit, &show.id.to_string()).await.unwrap_or_default(),
         show,
         kept,
         form_state,

@@ -31,10 +31,10 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 
 /// Returns the show that has the tickets of a deserted one now.
 async fn successor(visit: &Visit, show: &Show) -> Result<Option<Show>, PageError> {
-    let mut next = show.successor_id.clone().filter(|_| show.is_deserted());
+    let mut next = show.successor_id.filter(|_| show.is_deserted());
     for _ in 0..MOVES_MAX {
         let Some(id) = next else { break };
-        let show = Show::read(&visit.api, &id).await?;
+        let show = visit.api.show(id).await?;
         if !show.is_deserted() {
             return Ok(Some(show));
         }

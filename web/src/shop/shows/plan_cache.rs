@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use holdfast_ledger::id::ShowId;
 use holdfast_model::seat_maps::MapView;
 use serde::Deserialize;
 
@@ -42,39 +43,39 @@ pub struct PlanCache {
 
 impl PlanCache {
     /// Returns the seats of a section, or all of a small show. `api` is an anonymous client.
-    pub async fn plan(&self, api: &Api, show: &str, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
+    pub async fn plan(&self, api: &Api, show: ShowId, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
         self.plan_entry(show, section).get(|_| read_plan(api, show, section)).await
     }
 
     /// Like [`PlanCache::plan`], from a read that begins after this call. Concurrent callers share that read.
-    pub async fn fresh_plan(&self, api: &Api, show: &str, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
+    pub async fn fresh_plan(&self, api: &Api, show: ShowId, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
         let entry = self.plan_entry(show, section);
         entry.expire().await;
         entry.get(|_| read_plan(api, show, section)).await
     }
 
-    fn plan_entry(&self, show: &str, section: Option<&str>) -> Arc<Cached<Plan>> {
+    fn plan_entry(&self, show: ShowId, section: Option<&str>) -> Arc<Cached<Plan>> {
         self.plans.entry(&format!("{show} {section:?}"))
     }
 
     /// Returns the sections of a show. `api` is an anonymous client.
-    pub async fn sections(&self, api: &Api, show: &str) -> Result<Arc<Vec<SectionStock>>, PageError> {
-        self.sections.entry(show).get(|_| read_sections(api, show)).await
+    pub async fn sections(&self, api: &Api, show: ShowId) -> Result<Arc<Vec<SectionStock>>, PageError> {
+        self.sections.entry(&show.to_string()).get(|_| read_sections(api, show)).await
     }
 
     /// Returns the shape and the picture of a show's venue. `api` is an anonymous client.
-    pub async fn venue(&self, api: &Api, show: &str) -> Result<Arc<MapView>, PageError> {
-        self.venues.entry(show).get(|_| read_venue(api, show)).await
+    pub async fn venue(&self, api: &Api, show: ShowId) -> Result<Arc<MapView>, PageError> {
+        self.venues.entry(&show.to_string()).get(|_| read_venue(api, show)).await
     }
 }
 
-pub async fn read_plan(api: &Api, show: &str, section: Option<&str>) -> Result<Plan, PageError> {
+pub async fn read_plan(api: &Api, show: ShowId, section: Option<&str>) -> Result<Plan, PageError> {
     let (mut segments, mut cursor) = (Vec::<Segment>::new(), String::new());
     // The empty name is a section too, so `query` cannot write it.
     let filter = section.map(|name| format!("&section={}", encoded(name))).unwrap_or_default();
     for _ in 0..if section.is_some() { SECTION_PAGES_MAX } else { WHOLE_PAGES_MAX } {
         let asked = query(&[("limit", "100"), ("cursor", &cursor)]);
-        let response = api.get(format!("/api/shows/{}/seats{asked}{filter}", encoded(show))).uncounted().send().await?;
+        let response = api.get(format!("/api/shows/{show}/seats{asked}{filter}")).uncounted().send().await?;
         segments.append(&mut response.json()?);
         let Some(next) = response.next_cursor() else { break };
         cursor = next;
@@ -84,11 +85,11 @@ pub async fn read_plan(api: &Api, show: &str, section: Option<&str>) -> Result<P
     Ok(if is_of_arena { Plan::facing_field(segments) } else { Plan::new(segments, true) })
 }
 
-pub async fn read_sections(api: &Api, show: &str) -> Result<Vec<SectionStock>, PageError> {
+pub async fn read_sections(api: &Api, show: ShowId) -> Result<Vec<SectionStock>, PageError> {
     let path = format!("/api/shows/{show}/sections");
     Ok(api.rows(&path, &[], SECTION_PAGES_MAX as usize).await?.0)
 }
 
-pub async fn read_venue(api: &Api, show: &str) -> Result<MapView, PageError> {
-    api.get(format!("/api/shows/{}/map", encoded(show))).uncounted().json().await
+pub async fn read_venue(api: &Api, show: ShowId) -> Result<MapView, PageError> {
+    api.get(format!("/api/shows/{show}/map")).uncounted().json().await
 }

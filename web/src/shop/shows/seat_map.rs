@@ -52,7 +52,7 @@ struct SeatMapPage {
 
 impl SeatMapPage {
     fn money_pattern(&self) -> String {
-        money::pattern(&self.show.currency)
+        money::pattern(self.show.currency.code())
     }
 
     fn most(&self, offer: &Offer, kind: &Kind) -> usize {
@@ -82,7 +82,7 @@ async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, Page
     unpaid::free_own(visit, &mut show);
     let kept = KeptChoice::read(visit, &show);
     let view = View { choice: kept.0.clone(), ..view };
-    let chosen = show.categories.iter().filter(|it| !it.seated && kept.quantity_in(&it.id) > 0);
+    let chosen = show.categories().iter().filter(|it| !it.seated && kept.quantity_in(&it.id.to_string()) > 0);
     let offers = chosen.map(|category| Offer::new(&show, category, 1, &[])).collect();
     let mut map = if show.is_organised() {
         SeatMap::of_plan(visit, &show, view).await?
@@ -95,7 +95,7 @@ async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, Page
     map.is_open &= !admission.needs_pass;
     let chrome = Chrome::new(visit, "home");
     let (seat_prices, alert) = (SeatPrices::of(&show), code.problem.to_string());
-    let (form_state, released) = (kept.form_state(), unpaid::released(visit, &show.id).await?);
+    let (form_state, released) = (kept.form_state(), unpaid::released(visit, &show.id.to_string()).await?);
     Ok(SeatMapPage {
         chrome,
         show,

@@ -57,7 +57,7 @@ pub struct SeatPrices {
 impl SeatPrices {
     pub fn of(show: &Show) -> SeatPrices {
         let (mut categories, mut all_steps) = (Vec::new(), Vec::new());
-        for category in show.categories.iter().filter(|category| category.seated) {
+        for category in show.categories().iter().filter(|category| category.seated) {
             let current = category.current_prices().next();
             if let Some(steps) = Steps::of(show, category) {
                 let can_end = current.and_then(|it| it.left).is_some_and(|left| (left as usize) < party_max(show));
@@ -79,7 +79,8 @@ impl SeatPrices {
                 is_chosen: Some(&kind.field) == suggested,
             };
             if kinds.iter().any(|kind| kind.is_open() && !kind.name.is_empty()) {
-                categories.push((category.id.clone(), kinds.iter().filter(|kind| kind.is_open()).map(price).collect()));
+                categories
+                    .push((category.id.to_string(), kinds.iter().filter(|kind| kind.is_open()).map(price).collect()));
             }
         }
         SeatPrices { categories, lines: Vec::new(), steps: all_steps }

@@ -32,7 +32,7 @@ impl StaffSeats {
     pub async fn read(visit: &Visit, show: &Show, own: Vec<String>) -> Result<StaffSeats, PageError> {
         let path = format!("/api{}/tickets", show.path());
         let (kept, is_whole) = visit.api.rows::<Ticket>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await?;
-        let amounts = show.categories.iter().map(|it| (it.id.clone(), steps::amounts(show, it))).collect();
+        let amounts = show.categories().iter().map(|it| (it.id.to_string(), steps::amounts(show, it))).collect();
         Ok(StaffSeats { kept: kept.into_iter().map(|ticket| ticket.id).collect(), own, is_cut: !is_whole, amounts })
     }
 

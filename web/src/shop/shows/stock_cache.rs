@@ -25,10 +25,11 @@ impl StockCache {
     /// Returns the stock of a show that has just been read.
     pub async fn get(&self, visit: &Visit, show: &Show) -> Result<Arc<Stock>, PageError> {
         let api = visit.public_api();
-        if show.counts.free.0 <= UNCACHED_MAX {
-            return visit.shared(&show.id, read(api, &show.id)).await;
+        let id = show.id.to_string();
+        if u64::from(show.free) <= UNCACHED_MAX {
+            return visit.shared(&id, read(api, &id)).await;
         }
-        self.0.entry(&show.id).get(|_| read(api, &show.id)).await
+        self.0.entry(&id).get(|_| read(api, &id)).await
     }
 
     /// Returns the cached stock of a show, if there is one.

@@ -27,16 +27,16 @@ pub fn lines<'a>(visit: &'a Visit, show: &str) -> Vec<&'a Line> {
 
 /// Counts the visitor's own tickets as free.
 pub fn free_own(visit: &Visit, show: &mut Show) {
-    let lines = lines(visit, &show.id);
-    for category in &mut show.categories {
-        let own = lines.iter().filter(|line| line.category.category_id == category.id.parse().ok()).count();
+    let lines = lines(visit, &show.id.to_string());
+    for category in show.categories.iter_mut().flatten() {
+        let own = lines.iter().filter(|line| line.category.category_id == Some(category.id)).count() as u32;
         let largest = category.largest_group;
         category.largest_group = if category.seated { largest.max(own) } else { largest + own };
-        category.counts.free.0 += own as u64;
-        category.counts.locked.0 = category.counts.locked.0.saturating_sub(own as u64);
+        category.free += own;
+        category.locked = category.locked.saturating_sub(own);
         if !category.is_add_on() {
-            show.counts.free.0 += own as u64;
-            show.counts.locked.0 = show.counts.locked.0.saturating_sub(own as u64);
+            show.free += own;
+            show.locked = show.locked.saturating_sub(own);
         }
     }
 }
@@ -54,6 +54,7 @@ pub async fn released(visit: &Visit, show: &str) -> Result<Vec<Released>, PageEr
     let others: Vec<&Order> = replaceable(visit).filter(|order| !is_from(order, show)).collect();
     for order in others {
         let Some(other) = order.tickets.first().and_then(|line| line.seat.show_id) else { continue };
+
         let other = other.to_string();
         if other == show || is_same_production(visit, show, &other).await? {
             let starts = order.when().map(|when| when.local).unwrap_or_default();
@@ -64,8 +65,8 @@ pub async fn released(visit: &Visit, show: &str) -> Result<Vec<Released>, PageEr
 }
 
 async fn is_same_production(visit: &Visit, one: &str, other: &str) -> Result<bool, PageError> {
-    let production = Show::read(&visit.api, one).await?.production_id;
-    Ok(production.is_some() && production == Show::read(&visit.api, other).await?.production_id)
+    let production = visit.api.show(one).await?.production_id;
+    Ok(production.is_some() && production == visit.api.show(other).await?.production_id)
 }
 
 /// Checks that the buyer has agreed to release each of those orders.

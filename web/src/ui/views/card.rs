@@ -1,11 +1,11 @@
 //! A show in a list, and at the top of its page: a picture or a poster, name, date, venue and the lowest price.
 
 use holdfast_language::t;
+use holdfast_model::shows::PicturePaths;
 use holdfast_model::times::VenueTime;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::show::{Picture, Show};
-use crate::ui::money::AmountExt;
+use super::show::Show;
 
 /// The colour schemes of posters in the stylesheet, and as many motifs.
 const POSTERS: u64 = 8;
@@ -26,7 +26,7 @@ pub struct Card {
     pub name: String,
     pub starts: VenueTime,
     pub venue: String,
-    pub picture: Option<Picture>,
+    pub picture: Option<PicturePaths>,
     /// `from $45.00`; empty if no ticket is free.
     pub price: String,
     pub tag: Option<Tag>,
@@ -40,11 +40,11 @@ pub struct Card {
 
 impl Card {
     pub fn of(show: &Show) -> Card {
-        let off = show.closed_label().or_else(|| show.counts.shortage().map(str::to_string));
-        let scarce = show.counts.is_scarce().then(|| Tag { tone: "wait", words: t!("few-left").into() });
+        let off = show.closed_label().or_else(|| show.counts().shortage().map(str::to_string));
+        let scarce = show.counts().is_scarce().then(|| Tag { tone: "wait", words: t!("few-left").into() });
         Card {
             path: show.path(),
-            name: show.name.clone(),
+            name: show.name.to_string(),
             starts: show.starts(),
             venue: show.place(),
             picture: show.picture.clone(),
@@ -60,7 +60,7 @@ impl Card {
     pub fn of_production(dates: &[&Show]) -> Option<Card> {
         let on_sale = || dates.iter().filter(|show| show.is_on_sale());
         let first = on_sale().next().or(dates.first())?;
-        let lowest = |show: &&&Show| show.lowest_price.as_ref().and_then(|price| price.minor_in(&show.currency));
+        let lowest = |show: &&&Show| show.lowest_price.as_ref().and_then(|price| price.minor(show.currency));
         let cheapest = on_sale().filter(|show| show.currency == first.currency).min_by_key(lowest).unwrap_or(first);
         let others = dates.iter().filter(|show| show.id != first.id).take(DATES_MAX);
         Some(Card {

@@ -1,11 +1,10 @@
 //! A payment as operators see it, with its problems and their remedies.
 
-use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
+use holdfast_events::wire::types::{DisputeStatus, PaymentStatus};
 use holdfast_ledger::entities::{LOST_IN_RESTORE, NEVER_PAID, PRICE_FAULTS, WON_AFTER_ALL};
 use holdfast_model::payments::OpenPaymentView;
 
 use crate::ui::money::AmountExt;
-use crate::ui::when;
 
 /// A payment, as operators see it.
 pub type Payment = OpenPaymentView<'static>;
@@ -29,158 +28,92 @@ pub struct RemedyForm {
     pub moves_money: bool,
 }
 
-pub trait OpenPaymentExt {
-    fn amount(&self) -> String;
-    fn open_for(&self) -> String;
-    fn has_failed_refund(&self) -> bool;
-    /// Returns whether a dispute is open.
-    fn is_disputed(&self) -> bool;
-    /// Returns whether the seller has the money, so that it can be refunded.
-    fn is_refundable(&self) -> bool;
-    /// Returns the label of the refund button.
-    fn refund_label(&self) -> &'static str;
-    /// Returns the state in words, as far as the order does not show it.
-    fn label(&self) -> &'static str;
-    /// Returns everything that is wrong with the payment, each with its remedy.
-    fn troubles(&self) -> Vec<PaymentProblem<'_>>;
-}
-
-impl OpenPaymentExt for Payment {
-    fn amount(&self) -> String {
-        self.amount.shown(self.currency.code())
-    }
-
-    fn open_for(&self) -> String {
-        when::duration(self.open_for_seconds)
-    }
-
-    fn has_failed_refund(&self) -> bool {
-        self.refund == Some(RefundStatus::Failed)
-    }
-
-    fn is_disputed(&self) -> bool {
-        self.dispute == Some(DisputeStatus::Opened) || self.disputed_amount.is_some()
-    }
-
-    fn is_refundable(&self) -> bool {
-        let is_disputed = match self.dispute {
-            Some(DisputeStatus::Opened | DisputeStatus::Lost) => true,
-            Some(DisputeStatus::Won) | None => false,
-        };
-        self.status == PaymentStatus::Captured && self.next.is_none() && !is_disputed
-    }
-
-    fn refund_label(&self) -> &'static str {
-        if self.has_failed_refund() && self.refund_failure.as_deref() != Some(WON_AFTER_ALL) {
-            "Refund again"
-        } else {
-            "Refund"
-        }
-    }
-
-    fn label(&self) -> &'static str {
-        match (self.status, self.next) {
-            (_, Some(PaymentStep::Refund)) => "The refund is on its way",
-            (_, Some(PaymentStep::Void)) => "The authorisation is being voided",
-            (PaymentStatus::Requested, _) => "Authorisation pending",
-            (PaymentStatus::Authorized, None) if self.refund.is_some() => "Arrived too late, and being refunded",
-            (PaymentStatus::Authorized, _) => "Authorised, not captured yet",
-            (PaymentStatus::Captured, _) if self.dispute == Some(DisputeStatus::Lost) => "Returned by the buyer's bank",
-            (PaymentStatus::Captured, _) => "Paid",
-            (PaymentStatus::CaptureFailed, _) => "Held by the bank, not paid",
-            (PaymentStatus::Declined, _) => "Declined",
-            (PaymentStatus::Refunded, _) => "Refunded",
-            (PaymentStatus::Voided, _) if self.has_failed_refund() => "Arrived too late, and not refunded",
-            (PaymentStatus::Voided, _) => "Nothing was charged",
-        }
-    }
-
-    fn troubles(&self) -> Vec<PaymentProblem<'_>> {
-        let mut troubles = Vec::new();
-        if let Some(fault) = self.fault.as_deref().filter(|fault| PRICE_FAULTS.contains(fault)) {
-            troubles.push(PaymentProblem {
+/// Returns everything that is wrong with the payment, each with its remedy.
+pub fn troubles(payment: &Payment) -> Vec<PaymentProblem<'_>> {
+    let mut troubles = Vec::new();
+    if let Some(fault) = payment.fault.as_deref().filter(|fault| PRICE_FAULTS.contains(fault)) {
+        troubles.push(PaymentProblem {
                 what: "No card can be charged this price",
-                amount: self.amount(),
+                amount: payment.amount(),
                 reason: fault,
                 advice: "The order ends by itself, and nothing is charged. Only its seller can change the price or the discount.",
                 remedy: None,
             });
-        } else if let Some(fault) = &self.fault {
-            troubles.push(PaymentProblem {
+    } else if let Some(fault) = &payment.fault {
+        troubles.push(PaymentProblem {
                 what: "The payment provider rejects our requests",
-                amount: self.amount(),
+                amount: payment.amount(),
                 reason: fault,
                 advice: "Fix the settings of holdfast payments, or of the provider account. The payment then continues automatically.",
                 remedy: None,
             });
-        }
-        if self.status == PaymentStatus::CaptureFailed {
-            let action = format!("/operator/payments/{}/capture", self.id);
-            troubles.push(PaymentProblem {
+    }
+    if payment.status == PaymentStatus::CaptureFailed {
+        let action = format!("/operator/payments/{}/capture", payment.id);
+        troubles.push(PaymentProblem {
                 what: "The money could not be taken",
-                amount: self.amount(),
-                reason: self.failure.as_deref().unwrap_or_default(),
+                amount: payment.amount(),
+                reason: payment.failure.as_deref().unwrap_or_default(),
                 advice: "The buyer has the tickets. We ask again by ourselves, more and more rarely, while the bank holds the money.",
                 remedy: Some(RemedyForm { action, words: "Take the money now", moves_money: true }),
             });
-        }
-        if self.has_failed_refund() {
-            let action = format!("/operator/orders/{}/retry-refunds", self.order_id);
-            let remedy = RemedyForm { action, words: self.refund_label(), moves_money: true };
-            let (what, advice) = failure_advice(self);
-            troubles.push(PaymentProblem {
-                what,
-                amount: self
-                    .failed_amount
-                    .map_or("An unknown part".into(), |amount| amount.shown(self.currency.code())),
-                reason: self.refund_failure.as_deref().unwrap_or_default(),
-                advice,
-                remedy: (self.is_refundable() && self.failed_amount.is_some()).then_some(remedy),
-            });
-        }
-        if let Some(amount) = self.held_amount {
-            troubles.push(PaymentProblem {
-                what: "A refund waits for your balance at Stripe",
-                amount: amount.shown(self.currency.code()),
-                reason: "",
-                advice: "Add money to your balance. Stripe then sends the refund by itself. It fails after 45 days.",
-                remedy: None,
-            });
-        }
-        for (amount, what, advice) in [
-            (
-                self.overpaid_amount,
-                "The buyer was paid twice",
-                "They have got this much more than the price. Ask them for it, contest the dispute at the payment provider, or write it off.",
-            ),
-            (
-                self.repeated_amount,
-                "A refund was paid twice",
-                "The buyer has got this much more than you refunded. If that makes the whole price, their tickets are void. Ask them for it, or write it off.",
-            ),
-        ] {
-            let Some(amount) = amount else { continue };
-            let action = format!("/operator/orders/{}/settle-overpayment", self.order_id);
-            let remedy = Some(RemedyForm { action, words: "Mark as settled", moves_money: false });
-            troubles.push(PaymentProblem {
-                what,
-                amount: amount.shown(self.currency.code()),
-                reason: "",
-                advice,
-                remedy,
-            });
-        }
-        if self.is_disputed() {
-            troubles.push(PaymentProblem {
+    }
+    if payment.has_failed_refund() {
+        let action = format!("/operator/orders/{}/retry-refunds", payment.order_id);
+        let remedy = RemedyForm { action, words: payment.refund_label(), moves_money: true };
+        let (what, advice) = failure_advice(payment);
+        troubles.push(PaymentProblem {
+            what,
+            amount: payment
+                .failed_amount
+                .map_or("An unknown part".into(), |amount| amount.shown(payment.currency.code())),
+            reason: payment.refund_failure.as_deref().unwrap_or_default(),
+            advice,
+            remedy: (payment.is_refundable() && payment.failed_amount.is_some()).then_some(remedy),
+        });
+    }
+    if let Some(amount) = payment.held_amount {
+        troubles.push(PaymentProblem {
+            what: "A refund waits for your balance at Stripe",
+            amount: amount.shown(payment.currency.code()),
+            reason: "",
+            advice: "Add money to your balance. Stripe then sends the refund by itself. It fails after 45 days.",
+            remedy: None,
+        });
+    }
+    for (amount, what, advice) in [
+        (
+            payment.overpaid_amount,
+            "The buyer was paid twice",
+            "They have got this much more than the price. Ask them for it, contest the dispute at the payment provider, or write it off.",
+        ),
+        (
+            payment.repeated_amount,
+            "A refund was paid twice",
+            "The buyer has got this much more than you refunded. If that makes the whole price, their tickets are void. Ask them for it, or write it off.",
+        ),
+    ] {
+        let Some(amount) = amount else { continue };
+        let action = format!("/operator/orders/{}/settle-overpayment", payment.order_id);
+        let remedy = Some(RemedyForm { action, words: "Mark as settled", moves_money: false });
+        troubles.push(PaymentProblem {
+            what,
+            amount: amount.shown(payment.currency.code()),
+            reason: "",
+            advice,
+            remedy,
+        });
+    }
+    if payment.is_disputed() {
+        troubles.push(PaymentProblem {
                 what: "The buyer disputes the payment at their bank",
-                amount: self.disputed_amount.unwrap_or(self.amount).shown(self.currency.code()),
+                amount: payment.disputed_amount.unwrap_or(payment.amount).shown(payment.currency.code()),
                 reason: "",
                 advice: "Answer the dispute at the payment provider before its deadline. Until it is decided, it changes no ticket, and refunds wait.",
                 remedy: None,
             });
-        }
-        troubles
     }
+    troubles
 }
 
 /// Returns the heading and the advice for a payment's failed refund.
@@ -254,13 +187,13 @@ mod tests {
             (json!({ "repeatedAmount": 5 }), Some(format!("/operator/orders/{}/settle-overpayment", sample::id("o")))),
         ] {
             let payment = payment(more.clone());
-            let troubles = payment.troubles();
-            assert_eq!(troubles.len(), 1, "{more}");
-            assert_eq!(troubles[0].remedy.as_ref().map(|remedy| remedy.action.clone()), remedy, "{more}");
+            let found = troubles(&payment);
+            assert_eq!(found.len(), 1, "{more}");
+            assert_eq!(found[0].remedy.as_ref().map(|remedy| remedy.action.clone()), remedy, "{more}");
         }
-        assert!(payment(json!({})).troubles().is_empty());
+        assert!(troubles(&payment(json!({}))).is_empty());
         let price = payment(json!({ "fault": "amount_too_small" }));
-        assert!(price.troubles()[0].advice.contains("seller"), "no setting helps");
+        assert!(troubles(&price)[0].advice.contains("seller"), "no setting helps");
     }
 
     #[test]

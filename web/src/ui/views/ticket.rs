@@ -2,7 +2,7 @@
 
 use holdfast_events::wire::types::TicketStatus;
 use holdfast_language::t;
-use holdfast_model::days::{DaysView, days_label};
+use holdfast_model::days::days_label;
 use holdfast_model::display::kind_with_days;
 use holdfast_model::tickets::TicketView;
 use holdfast_model::times::VenueTime;
@@ -47,8 +47,8 @@ pub struct Ticket {
 
 impl From<TicketView<'static>> for Ticket {
     fn from(view: TicketView<'static>) -> Ticket {
-        let TicketView { show_id, event_name, venue, section, row, seat, starts_at, time_zone, .. } = view;
         Ticket {
+            seat: view.details().seat,
             id: view.id.to_string(),
             title: view.title.into_owned(),
             price: view.price,
@@ -57,19 +57,6 @@ impl From<TicketView<'static>> for Ticket {
             version: view.version,
             status: view.status,
             next_price: view.next_price,
-            seat: Seat {
-                show_id,
-                event_name,
-                venue,
-                section,
-                row,
-                seat,
-                starts_at,
-                lasts_until: None,
-                admits: DaysView { days: view.days, day_times: view.day_times },
-                time_zone,
-                delivery: view.delivery,
-            },
             sale_ends_at: view.sale_ends_at,
             sells_after_start: view.sells_after_start == Some(true),
             sale_ended: view.sale_ended == Some(true),

@@ -1,16 +1,15 @@
 //! The numbered receipts and credit notes of an order, for its buyer and for its organiser's staff.
 
 use askama::Template;
-use axum::extract::{Path, Query};
+use axum::extract::Path;
 use axum::response::Response;
 use holdfast_language::t;
 use holdfast_model::bookings::ReceiptView;
 use holdfast_printing::receipt::Receipt;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
-use crate::client::api::{encoded, read_or_stale};
+use crate::client::api::{encoded, parameter, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::own_order::own_order;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -33,13 +32,6 @@ struct DocumentsPage {
     may_correct: bool,
     notice: &'static str,
     alert: String,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Choice {
-    /// The label of one document. Empty: all.
-    number: String,
 }
 
 /// Returns the documents that the visitor may see.
@@ -90,7 +82,8 @@ pub async fn correct(visit: Visit, Path(id): Path<String>, _form: Form) -> Resul
 
 /// `GET /orders/{id}/receipts.pdf`
 pub async fn pdf(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
-    let Choice { number } = Query::try_from_uri(&uri).map(|Query(choice)| choice).unwrap_or_default();
+    // The label of one document. Empty: all.
+    let number = parameter(&uri, "number");
     let views = read(&visit, &id).await?;
 
     let documents: Vec<Receipt> =

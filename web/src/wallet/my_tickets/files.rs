@@ -17,7 +17,7 @@ use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::calendar::calendar_file;
 use crate::ui::downloads::{PRINTING, attachment};
-use crate::ui::held::{Held, HeldExt};
+use crate::ui::held::{Held, qr_code};
 use crate::ui::money::AmountExt;
 use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
@@ -74,7 +74,7 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
     let print = move || {
         let mut pages = Vec::with_capacity(tickets.len());
         for (ticket, starts, price) in tickets {
-            pages.extend(ticket.qr_code(&site)?.map(|code| pdf_page(ticket, &shows, starts, price, code)));
+            pages.extend(qr_code(&ticket, &site)?.map(|code| pdf_page(ticket, &shows, starts, price, code)));
         }
         let colour = brand.accent.as_ref().map_or("", |accent| &accent.light);
         pdf::tickets(pdf::Shop { name: &brand.name, colour, logo: logo.as_ref() }, &pages).map_err(|error| {
@@ -140,7 +140,7 @@ async fn calendar_of(visit: &Visit, mut tickets: Vec<Held>) -> Result<Response, 
         // The first ticket of an event identifies its entry.
         let event = (starts_ms, ticket.name(), shows.venue(ticket));
         let key = match (shows.get(ticket), keys.get(&event)) {
-            (Some(show), _) => CalendarKey::of_show(&show.id, show.version),
+            (Some(show), _) => CalendarKey::of_show(&show.id.to_string(), show.version),
             (None, Some(key)) => key.clone(),
             (None, None) => key_of_loose(visit, ticket).await?,
         };

@@ -7,8 +7,8 @@ use holdfast_model::users::GuestOrdersView;
 use super::wallet::Wallet;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::held::{Group, HeldExt, ShowFacts};
-use crate::ui::views::Order;
+use crate::ui::held::Group;
+use crate::ui::views::{Order, Show};
 use crate::ui::visit::Visit;
 
 /// The newest orders, among which those for a cancelled show are named.
@@ -22,7 +22,7 @@ struct ListPage {
     /// The latest show first.
     past: Vec<Group>,
     /// Each with the id of the visitor's order.
-    cancelled: Vec<(ShowFacts, String)>,
+    cancelled: Vec<(Show, String)>,
     is_whole: bool,
     /// Guests have ordered with the account's confirmed address since it last signed in.
     has_guest_orders: bool,
@@ -44,7 +44,7 @@ async fn has_guest_orders(visit: &Visit) -> bool {
 }
 
 /// Returns the coming shows that the visitor has paid for and that are cancelled. Their tickets are not held any more.
-async fn cancelled(visit: &Visit, held: &[Group]) -> Vec<(ShowFacts, String)> {
+async fn cancelled(visit: &Visit, held: &[Group]) -> Vec<(Show, String)> {
     let orders: Vec<Order> = visit.api.get(ORDERS).uncounted().json().await.unwrap_or_default();
     let (mut seen, mut cancelled): (Vec<_>, _) = (held.iter().map(|it| it.first().key()).collect(), Vec::new());
     for order in &orders {
@@ -54,7 +54,7 @@ async fn cancelled(visit: &Visit, held: &[Group]) -> Vec<(ShowFacts, String)> {
             continue;
         };
         seen.push(id.0);
-        let show = ShowFacts::read(&visit.api, &id.to_string()).await.ok().filter(ShowFacts::is_cancelled);
+        let show = visit.api.show_uncounted(id).await.ok().filter(Show::is_cancelled);
         cancelled.extend(show.map(|show| (show, order.id.to_string())));
     }
     cancelled

@@ -11,10 +11,9 @@ use super::wallet::Wallet;
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
-use crate::ui::held::{Group, Held, HeldExt, ShowFacts};
+use crate::ui::held::{Group, Held, qr_code};
 use crate::ui::money::AmountExt;
-use crate::ui::ticket_actions::HeldActionsExt;
-use crate::ui::views::{Order, Seat};
+use crate::ui::views::{Order, Seat, Show};
 use crate::ui::visit::{Visit, go};
 
 /// Tickets of one page. Each code is about a kilobyte, compressed.
@@ -47,7 +46,7 @@ struct PassPage {
     name: String,
     passes: Vec<Pass>,
     total: usize,
-    show: Option<ShowFacts>,
+    show: Option<Show>,
     shows: Shows,
 }
 
@@ -76,7 +75,7 @@ fn address(key: &str, at: usize) -> String {
 #[template(path = "my_ticket_gone.html")]
 struct GonePage {
     chrome: Chrome,
-    cancelled: Option<ShowFacts>,
+    cancelled: Option<Show>,
 }
 
 /// `GET /my/tickets/{id}`. The id of an order or a ticket leads to the page of its show, so that each ticket has one
@@ -114,13 +113,11 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize) -> Resu
     let skipped = (page.clamp(1, tickets.len().div_ceil(PAGE_TICKETS_MAX)) - 1) * PAGE_TICKETS_MAX;
     let mut passes = Vec::new();
     for (ticket, number) in tickets.iter().zip(1..).skip(skipped).take(PAGE_TICKETS_MAX) {
-        let code = ticket.qr_code(&visit.pages.app.shop().public_url)?.map(|code| code.svg());
+        let code = qr_code(ticket, &visit.pages.app.shop().public_url)?.map(|code| code.svg());
         passes.push(Pass { number, ticket: (*ticket).clone(), code, is_stranded: is_stranded(visit, ticket).await });
     }
     let show = match &first.seat.show_id {
-        Some(show) if tickets.iter().all(|it| it.key() == show.0) => {
-            ShowFacts::read(&visit.api, &show.to_string()).await.ok()
-        }
+        Some(show) if tickets.iter().all(|it| it.key() == show.0) => visit.api.show_uncounted(show).await.ok(),
         _ => None,
     };
     let listed: Vec<Held> = passes.iter().map(|pass| pass.ticket.clone()).collect();
@@ -134,8 +131,7 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize) -> Resu
 async fn gone(visit: &Visit, id: &str) -> Result<Response, PageError> {
     let ticket = visit.api.get(format!("/api/tickets/{}", encoded(id))).uncounted().json::<Seat>();
     let show = ticket.await.ok().and_then(|seat| seat.show_id).map(|id| id.to_string());
-    let cancelled =
-        ShowFacts::read(&visit.api, show.as_deref().unwrap_or(id)).await.ok().filter(ShowFacts::is_cancelled);
+    let cancelled = visit.api.show_uncounted(show.as_deref().unwrap_or(id)).await.ok().filter(Show::is_cancelled);
     page(StatusCode::NOT_FOUND, &GonePage { chrome: Chrome::new(visit, "tickets"), cancelled })
 }
 

@@ -13,7 +13,6 @@ use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::own_order::own_order;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::held::ShowFacts;
 use crate::ui::money::AmountExt;
 use crate::ui::views::Order;
 use crate::ui::visit::Visit;
@@ -67,11 +66,13 @@ async fn sellers(visit: &Visit, order: &Order) -> Result<Vec<String>, PageError>
     let mut sellers = Vec::new();
     for show in shows {
         let show = match show {
-            Some(id) => Some(ShowFacts::read(&visit.api, &id.to_string()).await?),
+            Some(id) => Some(visit.api.show_uncounted(id).await?),
             None => None,
         };
         sellers.push(match show.filter(|show| show.organiser_id.is_some()) {
-            Some(show) => show.organiser_name.unwrap_or_else(|| t!("receipt-the-organiser-of-name", name = show.name)),
+            Some(show) => {
+                show.organiser_name.map_or_else(|| t!("receipt-the-organiser-of-name", name = show.name), String::from)
+            }
             None => t!("receipt-an-independent-seller").into(),
         });
     }

@@ -20,8 +20,7 @@ impl Shows {
         let ids: BTreeSet<ShowId> = tickets.iter().filter_map(|ticket| ticket.seat.show_id).collect();
         let mut shows = BTreeMap::new();
         for id in ids {
-            let path = format!("/api/shows/{id}");
-            let show: Show = visit.api.get(path).uncounted().json().await?;
+            let show = visit.api.show_uncounted(id).await?;
             if show.is_organised() {
                 let notes = show.notes(visit.now_ms());
                 shows.insert(id, (show, notes));

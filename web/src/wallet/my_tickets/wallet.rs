@@ -2,7 +2,7 @@
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;
-use crate::ui::held::{Group, Held, HeldExt};
+use crate::ui::held::{Group, Held, read_all};
 use crate::ui::next_shows::NextShows;
 use crate::ui::visit::Visit;
 
@@ -16,10 +16,10 @@ pub struct Wallet {
 impl Wallet {
     pub async fn read(visit: &Visit) -> Result<Wallet, PageError> {
         let user = &visit.buyer()?.id;
-        let (tickets, is_whole) = match Held::all(&visit.api, &[], true).await {
+        let (tickets, is_whole) = match read_all(&visit.api, &[], true).await {
             Err(error) if error.is_unavailable() => {
                 visit.api.pause();
-                Held::all(&visit.api, &[], false).await?
+                read_all(&visit.api, &[], false).await?
             }
             found => found?,
         };

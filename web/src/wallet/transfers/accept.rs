@@ -10,7 +10,7 @@ use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::views::{NamedExt, Transfer, TransferExt};
+use super::views::Transfer;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::guest;

@@ -6,14 +6,13 @@ use axum::response::Response;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
-use super::views::{HeldTransfersExt, NamedExt};
+use super::views::read_held;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
 use crate::ui::money::AmountExt;
-use crate::ui::ticket_actions::HeldActionsExt;
 use crate::ui::visit::{Visit, go};
 
 #[derive(Template)]
@@ -33,7 +32,7 @@ fn path(id: &str) -> String {
 
 /// `GET /my/tickets/{id}/resell`
 pub async fn form(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
-    let held = Held::read(&visit, &id).await?;
+    let held = read_held(&visit, &id).await?;
     let paid = held.as_ref().and_then(|it| Some(it.resale_price_max.as_ref()?.plain(it.currency.code())));
     let (form_state, is_withdrawn) =
         (FormState::of(&[("price", &paid.unwrap_or_default())]), uri.query() == Some("done=withdrawn"));
@@ -68,7 +67,6 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
     if !error.is_correctable() {
         return Err(error);
     }
-    let (chrome, held, form_state) =
-        (Chrome::new(visit, "tickets"), Held::read(visit, id).await?, form.refused(&error));
+    let (chrome, held, form_state) = (Chrome::new(visit, "tickets"), read_held(visit, id).await?, form.refused(&error));
     page(error.status, &ResellPage { chrome, held, is_withdrawn: false, form_state, key: fresh_key() })
 }

@@ -9,13 +9,12 @@ use holdfast_model::transfers::Status;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
-use super::views::{HeldTransfersExt, NamedExt, Transfer, TransferExt};
+use super::views::{Transfer, companions, read_held};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
-use crate::ui::ticket_actions::HeldActionsExt;
 use crate::ui::visit::{Visit, go};
 
 /// The query of the transfer's page after an offer whose email was withheld.
@@ -48,11 +47,11 @@ pub async fn form(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
 }
 
 async fn shown(visit: &Visit, id: &str, status: StatusCode, form_state: FormState) -> Result<Response, PageError> {
-    let Some(held) = Held::read(visit, id).await? else { return Ok(go("/my/tickets")) };
+    let Some(held) = read_held(visit, id).await? else { return Ok(go("/my/tickets")) };
     if let Some(transfer) = &held.transfer_id {
         return Ok(go(&format!("/transfers/{transfer}")));
     }
-    let companions = held.companions(visit).await?;
+    let companions = companions(&held, visit).await?;
     page(status, &SendPage { chrome: Chrome::new(visit, "tickets"), held, companions, form_state, key: fresh_key() })
 }
 

@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use super::earlier::file_of_id;
 use crate::routes::shows::plan::source::decoded;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
+use crate::wire::fields::{self, FieldErrors, Raw, request};
 
 /// The longest name of a source, in characters.
 const SOURCE_CHARS_MAX: usize = 100;
@@ -84,8 +84,6 @@ request! {
         decimal_mark: Option<choices::DecimalMark>,
     }
 }
-
-impl Members for ImportBody<'_> {}
 
 pub struct ImportRequest {
     /// The member of the body that has the file.

@@ -13,7 +13,7 @@ use holdfast_model::choices;
 
 use super::faults;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, request};
+use crate::wire::fields::{self, FieldErrors, Raw, request};
 use crate::wire::shapes::EntityId;
 
 /// The size of a body, in bytes: the largest file in base64, with room for the other members.
@@ -48,8 +48,6 @@ request! {
         columns: Option<BTreeMap<String, String>>,
     }
 }
-
-impl Members for PlanBody<'_> {}
 
 pub struct PlanRequest {
     pub source: Source,

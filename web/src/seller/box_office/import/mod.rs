@@ -55,9 +55,9 @@ struct ImportPage {
 impl ImportPage {
     async fn new(visit: &Visit, id: &str, form: ImportForm) -> Result<ImportPage, PageError> {
         let show = read_show(visit, id).await?;
-        visit.check(show.organiser_id.as_deref(), Permission::Issue)?;
+        visit.check(show.organiser_id, Permission::Issue)?;
         let chrome = Chrome::new(visit, back_office::ORDERS);
-        let may_refund = visit.check(show.organiser_id.as_deref(), Permission::Refunds).is_ok();
+        let may_refund = visit.check(show.organiser_id, Permission::Refunds).is_ok();
         Ok(ImportPage {
             may_undo: may_refund,
             form_state: form.without(&[FILE, "csv"]).form_state(),
@@ -232,8 +232,8 @@ async fn names(visit: &Visit, show: &Show) -> Result<Names, PageError> {
     let others = other_dates(visit, show, 0).await?;
     let dates = [show].into_iter().chain(others.iter().filter(|date| !date.is_cancelled()));
     Ok(Names {
-        categories: show.categories.iter().map(|it| (it.id.clone(), it.name.clone())).collect(),
-        dates: dates.map(|date| (date.id.clone(), date.starts().local.to_string())).collect(),
+        categories: show.categories().iter().map(|it| (it.id.to_string(), it.name.to_string())).collect(),
+        dates: dates.map(|date| (date.id.to_string(), date.starts().local.to_string())).collect(),
     })
 }
 
@@ -253,7 +253,7 @@ pub async fn send(
     let mut shown = ImportPage::new(&visit, &id, form.clone()).await?;
     if !shown.is_undo() {
         let names = names(&visit, &shown.show).await?;
-        let currency = shown.show.currency.parse().map_err(|_| PageError::ours())?;
+        let currency = shown.show.currency;
         shown.reading = off_thread(&pages, &visit, move || Reading::of(&form, currency, &names)).await?;
     }
     let path = format!("/api{}/issue/file?check={}", shown.show.path(), !shown.is_confirmed());

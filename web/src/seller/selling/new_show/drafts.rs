@@ -5,7 +5,7 @@
 
 use holdfast_api::for_pages::IDEMPOTENCY_REPLAYED;
 use holdfast_model::plans::Progress;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::client::api::Api;
 use crate::client::error::PageError;
@@ -38,7 +38,7 @@ impl Drafts {
             body["productionId"] = production;
             let response = api.post("/api/shows", body).once(&key).uncounted().send().await?;
             let show: Show = response.json()?;
-            production = show.production_id.clone().into();
+            production = json!(show.production_id);
             let stocked = self.stock(api, &show).await;
             // A draft of an earlier attempt may have been worked on since.
             if stocked.as_ref().is_err_and(PageError::is_correctable)
@@ -46,7 +46,7 @@ impl Drafts {
             {
                 api.delete(format!("/api{}", show.path())).uncounted().send().await?;
             } else {
-                created.push(show.id);
+                created.push(show.id.to_string());
             }
             stocked?;
         }

@@ -201,7 +201,7 @@ async fn read(
     form.ask(saved.old_street(form))?;
     if let Some(like) = &shown.like {
         let plan =
-            (!like.categories.is_empty()).then(|| json!({ "fromShowId": like.id, "isOtherEvent": is_new_event }));
+            (!like.categories().is_empty()).then(|| json!({ "fromShowId": like.id, "isOtherEvent": is_new_event }));
         check_seats(like.seats() as usize, dates.len())?;
         let picture = match (picture, &like.picture) {
             (None, Some(theirs)) if !is_new_event => Some(visit.api.get(&theirs.large).send().await?.bytes().to_vec()),

@@ -19,9 +19,9 @@ pub async fn empty_form(visit: &Visit, headers: &HeaderMap) -> FormState {
     let asked = [("seller", "me"), ("from", from.as_str())];
     let (shows, _) = visit.api.rows::<Show>("/api/shows", &asked, 1).await.unwrap_or_default();
     // Ids are ordered by creation.
-    let last = shows.iter().filter(|show| show.is_organised()).max_by_key(|show| &show.id);
+    let last = shows.iter().filter(|show| show.is_organised()).max_by_key(|show| show.id);
     let (currency, zone) = match (last, country_of(headers)) {
-        (Some(last), _) => (last.currency.as_str(), last.time_zone.as_deref()),
+        (Some(last), _) => (last.currency.code(), last.time_zone.as_deref()),
         // The currency then follows the zone, which is that of the city if the city is known.
         (None, Some(country)) => (if country.zone().is_some() { "" } else { country.currency }, country.zone()),
         (None, None) => ("", None),

@@ -19,6 +19,7 @@ use crate::seller::selling::details::{self, CAPACITY};
 use crate::seller::selling::show::own;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Edits, Form, FormState};
+use crate::ui::money::Grouped;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
@@ -69,7 +70,7 @@ async fn read(
 }
 
 fn saved_form(show: &Show) -> FormState {
-    FormState::of(&[(CAPACITY, &show.capacity.map(|capacity| capacity.0.to_string()).unwrap_or_default())])
+    FormState::of(&[(CAPACITY, &show.capacity.map(|capacity| capacity.to_string()).unwrap_or_default())])
 }
 
 /// `GET /sell/shows/{id}/stock`
@@ -103,11 +104,11 @@ async fn add(visit: &Visit, show: &Show, edits: &Edits) -> Result<Option<(Previe
     let mut dates = coming_dates(visit, show).await?;
     dates.retain(Show::is_draft);
     dates.insert(0, show.clone());
-    let tickets = match read(visit, form, show.currency.parse().map_err(|_| PageError::ours())?, dates.len()).await? {
+    let tickets = match read(visit, form, show.currency, dates.len()).await? {
         Ok(tickets) => tickets,
         Err(preview) => return Ok(Some(preview)),
     };
-    if tickets.categories.is_empty() && show.categories.is_empty() {
+    if tickets.categories.is_empty() && show.categories().is_empty() {
         return Err(PageError::bad("required", "Enter standing tickets or seats, or import a plan"));
     }
     let capacity = details::capacity(form)?;
@@ -124,7 +125,7 @@ async fn add(visit: &Visit, show: &Show, edits: &Edits) -> Result<Option<(Previe
 pub async fn fill_other_drafts(visit: &Visit, show: &Show) -> Result<(), PageError> {
     let copy = Drafts { plan: Some(json!({ "fromShowId": show.id })), ..Drafts::default() };
     let mut empty = coming_dates(visit, show).await?;
-    empty.retain(|date| date.is_draft() && date.categories.is_empty() && !show.categories.is_empty());
+    empty.retain(|date| date.is_draft() && date.categories().is_empty() && !show.categories().is_empty());
     for (date, count) in empty.iter().zip(1..) {
         if check_seats(show.seats() as usize, count).is_ok() {
             copy.stock(&visit.api, date).await?;

@@ -1,5 +1,8 @@
 //! Shows, their categories, and places on their waiting lists.
 
+mod categories;
+mod wording;
+
 use std::borrow::Cow;
 
 use holdfast_events::wire::Price;
@@ -52,7 +55,7 @@ pub struct PicturePaths {
 }
 
 /// The numbers of a seller's own tickets in an open show.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct OwnStock {
     pub free: u32,
     pub locked: u32,
@@ -61,7 +64,7 @@ pub struct OwnStock {
 }
 
 /// The last move of a show: its name, place and start before it.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = ShowMove)]
 #[serde(rename_all = "camelCase")]
 pub struct MoveView<'a> {
@@ -76,13 +79,15 @@ pub struct MoveView<'a> {
 
 /// One date at one venue.
 #[serde_with::skip_serializing_none]
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = Show)]
 #[serde(rename_all = "camelCase")]
 pub struct ShowView<'a> {
     #[schema(value_type = EntityId)]
     pub id: ShowId,
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub kind: ShowKind,
+    #[serde(deserialize_with = "crate::unknown::value")]
     pub status: StatusView,
     pub version: u64,
     /// The dates of one production share it. Only open shows have none.
@@ -100,27 +105,26 @@ pub struct ShowView<'a> {
     pub ends_at: Option<Rfc3339>,
     /// The first 32 days of a show that lasts more than 24 hours. Omitted in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub day_times: Vec<DayView>,
     /// The most standing tickets on each day, in all categories together.
     pub capacity: Option<u32>,
     /// Present if buyers may pay by bank transfer.
     pub bank_transfer: Option<crate::bank_transfers::BankTermsView>,
     /// Present if no buyer can use `bankTransfer` at the moment. Omitted in lists.
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub bank_obstacle: Option<crate::bank_transfers::BankObstacleName>,
     pub doors_at: Option<Rfc3339>,
     /// If absent, the sale starts when the show is published.
     pub sale_starts_at: Option<Rfc3339>,
     /// If absent, the sale ends when the show starts.
     pub sale_ends_at: Option<Rfc3339>,
+    #[serde(default, deserialize_with = "crate::unknown::option")]
     pub closed: Option<SaleClosed>,
     /// `true` while orders need a pass from the show's waiting room.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub waiting_room: bool,
     /// `true` if a code opens further prices, or gives a discount. Only one show's own responses have it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub accepts_codes: bool,
     /// Present if the request's `code` is that of a discount for this show.
     pub discount: Option<crate::discounts::ShowDiscountView>,
@@ -154,15 +158,12 @@ pub struct ShowView<'a> {
     pub requires_verified_account: Option<bool>,
     /// `true` if the checkout asks for the buyer's name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
     pub asks_name: bool,
     /// What the checkout asks. It has the question for the buyer's name too. Omitted in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub questions: Vec<crate::questions::QuestionView>,
     /// For the show's staff: the questions that were removed after it was published, and may have answers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub hidden_questions: Vec<crate::questions::QuestionView>,
     pub picture: Option<PicturePaths>,
     /// The open show to which a seller last moved one of this open show's tickets.
@@ -186,7 +187,7 @@ pub struct ShowView<'a> {
 
 /// One stock of an organised show, with its prices.
 #[serde_with::skip_serializing_none]
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = Category)]
 #[serde(rename_all = "camelCase")]
 pub struct CategoryView<'a> {
@@ -206,7 +207,6 @@ pub struct CategoryView<'a> {
     pub current_price: Option<CurrentPriceView<'a>>,
     /// The prices that follow in turn when the current one has no tickets left, also within one order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(required = false)]
     pub next_prices: Vec<CurrentPriceView<'a>>,
     pub capacity: u32,
     /// The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on.
@@ -244,7 +244,7 @@ pub struct CategoryView<'a> {
 }
 
 /// A place on the waiting list of a category.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = WaitingParty)]
 #[serde(rename_all = "camelCase")]
 pub struct PartyView {
