@@ -144,7 +144,7 @@ impl<'a> Quote<'a> {
     }
 }
 
-/// Returns the first preferred category, among all of the show, that offers the party its prices and seats it
+/// Returns the first preferred category, among all that its preference concerns, that offers the party its prices and seats it
 /// within its highest price. The second value has the name of each ticket's price.
 pub(crate) fn choose_category(
     party: &Party,
@@ -226,6 +226,16 @@ pub(crate) fn price_names(
         names.push(if has_current { category.current_price(now_ms, None, &names) } else { None });
     }
     names
+}
+
+impl Preference {
+    /// Returns whether the choice depends on this category.
+    pub fn concerns(&self, id: &CategoryId) -> bool {
+        match self {
+            Preference::Categories(named) => named.contains(id),
+            Preference::Best | Preference::Cheapest => true,
+        }
+    }
 }
 
 pub(crate) fn preferred<'a>(

@@ -5,6 +5,7 @@
 use crate::entities::{Deployment, PreferredLeaders, Quotas, ShopSettings};
 #[cfg(feature = "planted")]
 use crate::planted::{Bug, at_work};
+use crate::query::NewWords;
 use crate::storage::event_row::Front;
 use crate::storage::row_chunks::RowChunks;
 use crate::storage::store::{Read, StoreError};
@@ -21,6 +22,7 @@ pub struct State<S> {
     pub(crate) store: S,
     pub(crate) meta: Meta,
     pub(crate) fronts: Fronts,
+    pub(crate) organiser_words: NewWords,
     /// The buffer in which rows are encoded before they are hashed and stored.
     pub(crate) scratch: Vec<u8>,
     pub(crate) chunks: RowChunks,
@@ -108,6 +110,7 @@ impl<S: Read> State<S> {
             store,
             meta,
             fronts,
+            organiser_words: NewWords::default(),
             scratch: Vec::new(),
             chunks: RowChunks::default(),
             replaced_rows: None,
@@ -128,6 +131,7 @@ impl<S: Read> State<S> {
     pub fn reload(&mut self) -> Result<(), StoreError> {
         let stored: Option<Meta> = self.row(Table::Meta, &[])?;
         self.meta = stored.unwrap_or_else(|| Meta { outbox_first: 1, version: FIRST, ..Meta::default() });
+        self.organiser_words = NewWords { since: self.meta.index, ..NewWords::default() };
         self.read_fronts()
     }
 

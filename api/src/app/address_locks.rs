@@ -88,11 +88,10 @@ impl AddressLocks {
         peer: Peer,
         claim: &Claim,
     ) -> Result<Result<Reservation<'_>, Exceeded>, Unavailable> {
-        let network = peer.network();
-        let is_crowded = self.addresses().by_network.get(&network).is_some_and(Address::is_crowded);
-        if !is_crowded && let Ok(reservation) = self.try_reserve(network, claim) {
+        if let Some(reservation) = self.reserve_at_once(peer, claim) {
             return Ok(Ok(reservation));
         }
+        let network = peer.network();
         let users: Vec<UserId> =
             self.addresses().by_network.get(&network).iter().flat_map(|it| it.holders.keys().copied()).collect();
         for users in users.chunks(USERS_PER_READ) {
@@ -109,6 +108,12 @@ impl AddressLocks {
             address.kept = address.holders.len();
         }
         Ok(self.try_reserve(network, claim))
+    }
+
+    /// Counts a claim if it fits without a read of what the address's users still hold.
+    pub fn reserve_at_once(&self, peer: Peer, claim: &Claim) -> Option<Reservation<'_>> {
+        let is_crowded = self.addresses().by_network.get(&peer.network()).is_some_and(Address::is_crowded);
+        if is_crowded { None } else { self.try_reserve(peer.network(), claim).ok() }
     }
 
     fn try_reserve(&self, network: Network, claim: &Claim) -> Result<Reservation<'_>, Exceeded> {

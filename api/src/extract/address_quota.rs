@@ -12,7 +12,8 @@ use http::HeaderMap;
 
 use super::session::Caller;
 use super::{Limited, idempotency};
-use crate::app::address_locks::{Claim, Exceeded};
+use crate::app::address_locks::{Claim, Exceeded, Reservation};
+use crate::app::limits::Peer;
 use crate::app::{App, Done, Ledger, RefusedCommand};
 use crate::wire::error::ApiError;
 
@@ -34,7 +35,7 @@ pub async fn propose(
     if let Some(peer) = peer
         && let Some(claim) = app.read(Consistency::Stale, |state| claim(state, user, &command)).await?.value
     {
-        match app.address_locks.reserve(&app.node, peer, &claim).await? {
+        match reserve(app, peer, claim).await? {
             Ok(reservation) => _reservation = Some(reservation),
             // A retry locks nothing new, and must get the original response.
             Err(_) if is_retry(app, user, headers, Consistency::Linearizable).await? => {}
@@ -42,6 +43,24 @@ pub async fn propose(
         }
     }
     idempotency::once(app, caller, headers, command).await
+}
+
+/// Counts a claim against its address. A show's share takes all its categories to compute, so that is done only for an
+/// address that exceeds the smallest share.
+async fn reserve(app: &App, peer: Peer, mut claim: Claim) -> Result<Result<Reservation<'_>, Exceeded>, ApiError> {
+    if let Some(reservation) = app.address_locks.reserve_at_once(peer, &claim) {
+        return Ok(Ok(reservation));
+    }
+    let widen = |state: &Ledger| {
+        let percent = share_percent(state)?;
+        for (tickets, max) in &mut claim.tickets {
+            let limited = tickets.show.zip(percent);
+            *max = limited.map(|(show, percent)| share(state, show, percent, tickets.is_awaited)).transpose()?;
+        }
+        Ok(())
+    };
+    app.node.read(Consistency::Stale, widen).await?;
+    Ok(app.address_locks.reserve(&app.node, peer, &claim).await?)
 }
 
 /// Counts a request that sends an email to an address of the caller's choice. Returns 429 above the limit.
@@ -92,24 +111,26 @@ async fn is_retry(app: &App, user: UserId, headers: &HeaderMap, consistency: Con
     Ok(app.read(consistency, |state| query::is_remembered(state, user, &key.key)).await?.value)
 }
 
-/// Returns what a command would add to its address; `None` if no limit applies to it.
+/// Returns what a command would add to its address, with the smallest share of each show; `None` if no limit applies to it.
 fn claim(state: &Ledger, id: UserId, command: &Command) -> Result<Option<Claim>, StoreError> {
     // A follower may not have a new guest yet.
     let (is_verified, is_guest) = query::user(state, id)?.map_or((false, true), |it| (it.verified, it.guest.is_some()));
     let unverified_max = state.quotas()?.locks_per_address_max.or(is_guest.then_some(GUEST_LOCKS_PER_ADDRESS_MAX));
     let unverified_max = unverified_max.filter(|_| !is_verified);
-    let percent = query::visitor_quotas(state)?.show_percent_per_address_max.filter(|percent| *percent < 100);
+    let percent = share_percent(state)?;
     if unverified_max.is_none() && percent.is_none() {
         return Ok(None);
     }
     let mut claim = Claim { user: id, is_verified, tickets: Vec::new(), unverified_max };
     add_tickets(state, &mut claim, command)?;
     for (tickets, max) in &mut claim.tickets {
-        if let Some((show, percent)) = tickets.show.zip(percent) {
-            *max = Some(share(state, show, percent, tickets.is_awaited)?);
-        }
+        *max = tickets.show.and(percent).map(|_| PARTY_MAX as u32);
     }
     Ok(Some(claim).filter(|claim| !claim.tickets.is_empty()))
+}
+
+fn share_percent(state: &Ledger) -> Result<Option<u32>, StoreError> {
+    Ok(query::visitor_quotas(state)?.show_percent_per_address_max.filter(|percent| *percent < 100))
 }
 
 fn add_tickets(state: &Ledger, claim: &mut Claim, command: &Command) -> Result<(), StoreError> {

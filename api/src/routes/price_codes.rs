@@ -4,8 +4,8 @@ use std::borrow::Cow;
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::Command;
-use holdfast_ledger::compat::OrderRequest;
+use holdfast_ledger::command::{Command, Party};
+use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::entities::{Category, CategoryPrice, Discount, Permission, PriceAccess, Show, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PRICE_CODE_CHARS_MAX;
@@ -41,7 +41,7 @@ impl CodeQuery {
         show: ShowId,
     ) -> Result<Option<&str>, ApiError> {
         let Some(code) = self.code.as_deref().map(str::trim).filter(|code| !code.is_empty()) else { return Ok(None) };
-        count_guess(app, caller, limited, code, |_| Ok(vec![show])).await?;
+        count_guess(app, caller, limited, code, &[], |_| Ok(vec![show])).await?;
         Ok(Some(code).filter(|code| code.chars().count() <= PRICE_CODE_CHARS_MAX))
     }
 }
@@ -55,8 +55,12 @@ pub fn read_code(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
 
 /// Counts the code of an order against the address if it is wrong.
 pub async fn check_order(app: &App, caller: &Caller, limited: Limited, command: &Command) -> Result<(), ApiError> {
-    let Some(code) = OrderRequest::of(command).and_then(|order| order.code) else { return Ok(()) };
-    count_guess(app, Some(caller), limited, code, |state| query::shows_locked_by(state, command)).await
+    let Some(OrderRequest { code: Some(code), items, .. }) = OrderRequest::of(command) else { return Ok(()) };
+    let parties: &[Party] = match &items {
+        OrderItems::Parties(parties) | OrderItems::Mixed(_, parties) => parties,
+        OrderItems::Seats(_) => &[],
+    };
+    count_guess(app, Some(caller), limited, code, parties, |state| query::shows_locked_by(state, command)).await
 }
 
 /// Returns a code with its discount, if that is for one of a show's categories.
@@ -69,6 +73,24 @@ pub fn discount_in(
     Ok(known.filter(|known| categories.iter().any(|(_, category)| known.discount.is_for_category(category))))
 }
 
+/// Returns whether a price of a show has this code, or one of its categories gets its discount. The categories that the
+/// parties name are read first, so a right code seldom reads others.
+fn has_code(state: &Ledger, show: &Show, code: &str, parties: &[Party]) -> Result<bool, StoreError> {
+    let fits = code.chars().count() <= PRICE_CODE_CHARS_MAX;
+    let known = query::known_code(state, show, code)?;
+    let mut ids = show.categories.clone();
+    ids.sort_by_key(|id| !parties.iter().any(|party| party.preference.concerns(id)));
+    for id in ids {
+        let Some(category) = query::category(state, id)? else { continue };
+        if known.as_ref().is_some_and(|known| known.discount.is_for_category(&category))
+            || fits && category.prices.iter().any(|price| price.has_code(Some(code)))
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// Counts a code that one of the shows lacks. An address that has sent too many gets 429 for every code, because the
 /// response would otherwise tell a right one from a wrong one. A caller who may list the codes has nothing to guess.
 async fn count_guess(
@@ -76,17 +98,14 @@ async fn count_guess(
     caller: Option<&Caller>,
     Limited(peer): Limited,
     code: &str,
+    parties: &[Party],
     shows: impl Fn(&Ledger) -> Result<Vec<ShowId>, StoreError> + Send + Sync,
 ) -> Result<(), ApiError> {
     let Some(peer) = peer else { return Ok(()) };
-    let is_too_long = code.chars().count() > PRICE_CODE_CHARS_MAX;
     let tried_in_vain = |state: &Ledger, shows: Vec<ShowId>| -> Result<Option<Vec<ShowId>>, StoreError> {
         for id in shows.iter().copied() {
             let Some(show) = query::show(state, id)? else { continue };
-            let categories = query::categories(state, &show)?;
-            let mut prices = categories.iter().flat_map(|(_, category)| &category.prices);
-            let is_price = !is_too_long && prices.any(|price| price.has_code(Some(code)));
-            if !is_price && discount_in(state, (&show, &categories), code)?.is_none() {
+            if !has_code(state, &show, code, parties)? {
                 return Ok(Some(shows));
             }
         }

@@ -16,7 +16,9 @@ use crate::best_available::{self, check_quantity};
 use crate::command::{Actor, Command, IssueFields, IssueItem, IssueStock, Party, Preference, Submitted};
 use crate::compat::{OrderItems, OrderRequest};
 use crate::email;
-use crate::entities::{Holding, Permission, PriceAccess, Principal, Show, ShowStatus, Ticket, User, Workplace};
+use crate::entities::{
+    Category, Holding, Permission, PriceAccess, Principal, Show, ShowStatus, Ticket, User, Workplace,
+};
 use crate::entry::box_office::buyer_names::checked_name;
 use crate::entry::box_office::external_ids::check_external_id;
 use crate::entry::idempotency::may_be_tried_again;
@@ -137,7 +139,9 @@ fn refusal_of_parties<S: Read>(
 ) -> Foreseen {
     let Some(party) = parties.first() else { return Ok(None) };
     let Some(show) = show(state, party.show)?.filter(|show| show.organiser.is_some()) else { return Ok(None) };
-    let categories = categories(state, &show)?;
+    let concerned = show.categories.iter().filter(|id| party.preference.concerns(id));
+    let read = |id: &CategoryId| Ok((*id, state.row_required(Table::Categories, id.as_bytes())?));
+    let categories = concerned.map(read).collect::<Result<Vec<(CategoryId, Category)>, StoreError>>()?;
     let categories: Vec<_> = categories.iter().map(|(id, category)| (*id, category)).collect();
     let access = PriceAccess::Buyer { now_ms, code: request.code };
     let has_current = request.has_current_prices(state.meta.version);

@@ -1,7 +1,8 @@
 //! Queries about discounts and their codes. Empty below version 10 of the cluster.
 
-use super::pages::{Cursor, List, Page, page};
+use super::pages::{Cursor, List, Page, step};
 use crate::entities::{CodeId, Discount, DiscountCode, Show};
+use crate::folding::folded;
 use crate::id::{DiscountId, ID_BYTES, UserId};
 use crate::limits::{CODES_PER_DISCOUNT_MAX, PRICE_CODE_CHARS_MAX};
 use crate::state::State;
@@ -62,17 +63,28 @@ pub fn discount<S: Read>(state: &State<S>, organiser: UserId, id: DiscountId) ->
     state.row(Table::Discounts, &keys::pair(organiser.0, id.0))
 }
 
-/// Returns an organiser's discounts, the newest first.
+/// Returns a step of an organiser's discounts, the newest first. With a `search`, only the one that has this code, and
+/// those whose names contain its words.
 pub fn discounts<S: Read>(
     state: &State<S>,
     organiser: UserId,
+    search: &str,
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(DiscountId, Discount)>, StoreError> {
+    let code: Option<CodeId> = match (1..=PRICE_CODE_CHARS_MAX).contains(&search.chars().count()) {
+        true => state.row(Table::DiscountsByCode, &keys::code_of_organiser(organiser, search))?,
+        false => None,
+    };
+    let words = folded(search);
     let list = List { table: Table::Discounts, prefix: organiser.as_bytes(), order: Direction::Descending };
-    page(state, &list, after, limit, |key| {
-        let id = keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?;
-        Ok(Some((DiscountId(id), state.row_required(list.table, key)?)))
+    step(state, &list, after, limit, |key| {
+        let id = DiscountId(keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?);
+        let discount: Discount = state.row_required(list.table, key)?;
+        let name = folded(&discount.name);
+        let is_found = code.is_some_and(|code| code.discount == id)
+            || unicode::split_whitespace(&words).all(|word| name.contains(word));
+        Ok(is_found.then_some((id, discount)))
     })
 }
 

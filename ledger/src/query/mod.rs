@@ -33,6 +33,7 @@ mod lost_charges;
 mod old_prices;
 mod operators;
 mod orders;
+mod organiser_words;
 mod organisers;
 mod pages;
 mod payment_methods;
@@ -53,6 +54,7 @@ mod takings;
 mod ticket_line;
 mod tickets;
 mod transfers;
+mod typos;
 mod visitors;
 
 pub use crate::entry::questions::slots::Slot;
@@ -107,6 +109,7 @@ pub use operators::{
     payments_troubled, users_by_email,
 };
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
+pub use organiser_words::{NamesIn, NewWords, new_organiser_words, organiser_names};
 pub use organisers::{
     Organisers, door_of_user, issues_for_approved, may, memberships, organiser_logo, organiser_logo_file, organisers,
     permit, profile, seller_of, staff, staff_member, test_email, workplace,
@@ -139,8 +142,8 @@ pub use show_orders::{
     OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_by_words, orders_of_show,
 };
 pub use shows::{
-    ShowFilter, closed, has_section, is_section_word, organiser, picture, show, show_words, shows, shows_are_ready,
-    shows_by_section, shows_named, shows_of_seller, shows_running,
+    SellerFilter, ShowFilter, closed, filtered_shows_of_seller, has_section, is_section_word, organiser, picture, show,
+    show_words, shows, shows_are_ready, shows_by_section, shows_named, shows_of_seller, shows_running,
 };
 pub use sold_seats::{kept_sold_seats, orders_at_seat};
 pub use statements::{StatementFilter, StatementLine, statement};
@@ -156,6 +159,7 @@ pub use transfers::{
     HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer, valid_code,
     validity,
 };
+pub use typos::{shows_with_words, similar_words};
 
 #[cfg(test)]
 mod tests;

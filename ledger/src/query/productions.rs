@@ -1,12 +1,11 @@
 //! Queries about productions, and about shows of several days.
 
-use super::pages::{Cursor, List, Page, page_between};
-use super::shows::show_at;
+use super::pages::{Cursor, Page};
+use super::shows::{SellerFilter, filtered_shows_of_seller};
 use crate::entities::{Admission, Show, Ticket};
 use crate::id::{ShowId, TicketId};
 use crate::state::State;
-use crate::storage::keys;
-use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
+use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 
 /// Returns the dates of a show's production that start at `from_ms` or later, the soonest first, with drafts and
@@ -21,15 +20,8 @@ pub fn dates_of_production<S: Read>(
     let Some((organiser, production)) = show.organiser.zip(show.production()) else {
         return Ok(Page { rows: Vec::new(), next: None });
     };
-    let (table, prefix) = match state.productions_are_indexed() {
-        true => (Table::ShowsByProduction, production.as_bytes()),
-        false => (Table::ShowsBySeller, organiser.as_bytes()),
-    };
-    let (list, to) = (List { table, prefix, order: Direction::Ascending }, prefix_end(prefix));
-    let from = [&prefix[..], &keys::deadline(from_ms, ShowId::default().0)].concat();
-    page_between(state, &list, (&from, to.as_deref()), after, limit, |key| {
-        Ok(Some(show_at(state, table, key)?).filter(|(_, date)| date.production() == Some(production)))
-    })
+    let filter = SellerFilter { from_ms, production: Some(production), ..SellerFilter::default() };
+    filtered_shows_of_seller(state, organiser, &filter, after, limit)
 }
 
 /// Returns the admission that makes a scan at `now_ms` a second entry: in a show of several days, only one of that day.

@@ -5,7 +5,7 @@ use super::tickets::SEARCH_WORDS_MAX;
 use crate::entities::{Organiser, Picture, PictureSize, Show, User};
 use crate::entry::shows::why_closed;
 use crate::entry::tickets::search_words::{folded_words, show_index_words};
-use crate::id::{ID_BYTES, ShowId, UserId};
+use crate::id::{ID_BYTES, ProductionId, ShowId, UserId};
 use crate::identity;
 use crate::limits::PAGE_SCAN_MAX;
 use crate::meta::Migration;
@@ -52,7 +52,7 @@ pub fn closed<S: Read>(state: &State<S>, show: &Show, now_ms: u64) -> Result<Opt
     Ok(why_closed(show, organiser_stands(state, show)?, now_ms))
 }
 
-fn organiser_stands<S: Read>(state: &State<S>, show: &Show) -> Result<bool, StoreError> {
+pub(super) fn organiser_stands<S: Read>(state: &State<S>, show: &Show) -> Result<bool, StoreError> {
     let Some(organiser) = show.organiser else { return Ok(true) };
     Ok(state.row_required::<User>(Table::Users, organiser.as_bytes())?.in_good_standing())
 }
@@ -88,7 +88,7 @@ pub fn shows<S: Read>(
 }
 
 /// Returns the show of a key in an index of words, if it is within the filter's period.
-fn show_in_period<S: Read>(
+pub(super) fn show_in_period<S: Read>(
     state: &State<S>,
     filter: &ShowFilter,
     table: Table,
@@ -205,7 +205,40 @@ pub fn shows_of_seller<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(ShowId, Show)>, StoreError> {
-    let list = List { table: Table::ShowsBySeller, prefix: seller.as_bytes(), order: Direction::Ascending };
-    let (from, to) = (keys::show_of_seller(seller, from_ms, ShowId::default()), prefix_end(list.prefix));
-    page_between(state, &list, (&from, to.as_deref()), after, limit, |key| show_at(state, list.table, key).map(Some))
+    filtered_shows_of_seller(state, seller, &SellerFilter { from_ms, ..SellerFilter::default() }, after, limit)
+}
+
+/// A part of a seller's shows, and its order.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct SellerFilter {
+    /// The earliest start.
+    pub from_ms: u64,
+    /// The first start that is too late.
+    pub to_ms: Option<u64>,
+    pub production: Option<ProductionId>,
+    pub is_latest_first: bool,
+}
+
+/// Returns a part of [`shows_of_seller`]. Until productions are indexed, it passes over the seller's other productions.
+pub fn filtered_shows_of_seller<S: Read>(
+    state: &State<S>,
+    seller: UserId,
+    filter: &SellerFilter,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(ShowId, Show)>, StoreError> {
+    let (table, prefix) = match &filter.production {
+        Some(production) if state.productions_are_indexed() => (Table::ShowsByProduction, production.as_bytes()),
+        _ => (Table::ShowsBySeller, seller.as_bytes()),
+    };
+    let order = if filter.is_latest_first { Direction::Descending } else { Direction::Ascending };
+    let key_at = |ms: u64| [&prefix[..], &ms.to_be_bytes()].concat();
+    let to = filter.to_ms.map(key_at).or_else(|| prefix_end(prefix));
+    let is_wanted = |show: &Show| {
+        filter.production.is_none() || (show.production() == filter.production && show.organiser == Some(seller))
+    };
+    let list = List { table, prefix, order };
+    page_between(state, &list, (&key_at(filter.from_ms), to.as_deref()), after, limit, |key| {
+        Ok(Some(show_at(state, table, key)?).filter(|(_, show)| is_wanted(show)))
+    })
 }

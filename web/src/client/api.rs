@@ -112,9 +112,6 @@ fn omitted(path: &str, error: &PageError) {
     }
 }
 
-/// Rows of one page, where a list is read whole.
-const ROWS: &str = "100";
-
 /// One request to the API.
 pub struct ApiCall<'a> {
     api: &'a Api,
@@ -229,27 +226,6 @@ impl Api {
     fn ask(&self, method: Method, path: impl Into<String>) -> ApiCall<'_> {
         let (body, content_type) = (Bytes::new(), "application/json");
         ApiCall { api: self, method, path: path.into(), body, content_type, key: None, version: None, is_counted: true }
-    }
-
-    /// Reads a list from its first row, in at most `pages_max` pages of 100 rows. The second value tells whether that
-    /// is all of it.
-    pub async fn rows<T: DeserializeOwned>(
-        &self,
-        path: &str,
-        pairs: &[(&str, &str)],
-        pages_max: usize,
-    ) -> Result<(Vec<T>, bool), PageError> {
-        let (mut rows, mut cursor) = (Vec::new(), String::new());
-        for _ in 0..pages_max {
-            let asked = query(&[pairs, &[("limit", ROWS), ("cursor", cursor.as_str())]].concat());
-            let response = self.get(format!("{path}{asked}")).uncounted().send().await?;
-            rows.extend(response.json::<Vec<T>>()?);
-            match response.next_cursor() {
-                Some(next) => cursor = next,
-                None => return Ok((rows, true)),
-            }
-        }
-        Ok((rows, false))
     }
 
     pub fn organiser(&self) -> Option<UserId> {

@@ -30,8 +30,6 @@ use crate::ui::when::{Moment, MomentExt};
 const ANY_DAY: &str = "anyDay";
 /// A show that admits now starts at most this far from now, in milliseconds.
 const TODAY_MS: u64 = 25 * 3_600_000;
-/// The pages of the seller's shows around today that are read.
-const SHOW_PAGES_MAX: usize = 20;
 
 /// Returns whether one scan admits a ticket at `now_ms`. A ticket without a date is for every day.
 fn is_today(seat: &Seat, now_ms: u64) -> bool {
@@ -305,7 +303,7 @@ async fn shows_of_today(visit: &Visit) -> Result<Vec<OwnShow>, PageError> {
     let now_ms = visit.now_ms();
     let (from, to) = (rfc3339(now_ms.saturating_sub(TODAY_MS)), rfc3339(now_ms + TODAY_MS));
     let pairs = [("seller", "me"), ("from", from.as_str()), ("to", to.as_str())];
-    let (shows, _) = visit.api.rows::<OwnShow>("/api/shows", &pairs, SHOW_PAGES_MAX).await?;
+    let shows = visit.api.all_rows::<OwnShow>("/api/shows", &pairs).await?;
     Ok(shows.into_iter().filter(|show| is_today(&show.seat, now_ms)).collect())
 }
 

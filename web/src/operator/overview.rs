@@ -27,8 +27,8 @@ const PAYMENTS: &str = "/operator/payments";
 const OWED: &str = "/operator/payments#owed";
 /// Rows of a list that are counted.
 const COUNTED_MAX: usize = 20;
-/// Pages of 100 due balances that are read.
-const DUE_PAGES_MAX: usize = 5;
+/// Due balances that are counted.
+const DUE_MAX: usize = 500;
 /// Rejected tokens from which the shop's setup is the likely cause. A token can also expire.
 const REJECTED_TOKENS_MIN: u32 = 3;
 
@@ -92,10 +92,10 @@ fn requests(count: usize, has_more: bool) -> Option<String> {
 
 /// Describes the sellers whose money is due, and who have no account to transfer it to.
 async fn payouts_by_hand(api: &Api) -> Option<String> {
-    let asked = [("state", "due")];
-    let (due, is_whole) = api.rows::<BalanceView>("/api/operator/balances", &asked, DUE_PAGES_MAX).await.ok()?;
+    let (asked, mut is_cut) = ([("state", "due")], false);
+    let due = api.rows::<BalanceView>("/api/operator/balances", &asked, "", DUE_MAX).await.ok()?.noting(&mut is_cut);
     let by_hand = due.iter().filter(|it| it.due.is_positive() && it.account != Some(PayoutAccountStatus::Ready));
-    let sellers = match (by_hand.map(|it| it.seller_id).collect::<BTreeSet<_>>().len(), is_whole) {
+    let sellers = match (by_hand.map(|it| it.seller_id).collect::<BTreeSet<_>>().len(), !is_cut) {
         (0, _) => return None,
         (1, true) => "1 seller".into(),
         (count, true) => format!("{count} sellers"),

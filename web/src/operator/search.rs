@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS};
 use super::users::User;
-use crate::client::api::{Api, query};
+use crate::client::api::{Api, cursor_of, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::{Order, Show, ShowList, order_id};
@@ -118,7 +118,7 @@ struct SearchPage {
     users: Vec<User>,
     has_more_users: bool,
     shows: Vec<Show>,
-    has_more_shows: bool,
+    next_shows: Option<String>,
 }
 
 /// `GET /operator/search`
@@ -129,8 +129,9 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let users = find(&visit.api, "users", &asked, OTHERS).await?;
     // Shows that are over are found too, since their refunds come later.
     let pairs = [("q", asked.q.as_str()), ("from", "1970-01-01T00:00:00Z"), ("limit", ROWS)];
-    let list = ShowList::read(&visit.api, &pairs).await?;
-    let (has_more_shows, shows) = (list.next.is_some(), list.shows);
+    let list = ShowList::read(&visit.api, &[&pairs[..], &[("cursor", cursor_of(&uri).as_str())]].concat()).await?;
+    let link = |cursor: String| format!("/operator/search{}#events", query(&[("q", &asked.q), ("cursor", &cursor)]));
+    let (next_shows, shows) = (list.next.map(link), list.shows);
     let (has_more_users, users) = (users.next.is_some(), users.rows);
-    ok(&SearchPage { chrome, desk, asked, orders, next, users, has_more_users, shows, has_more_shows })
+    ok(&SearchPage { chrome, desk, asked, orders, next, users, has_more_users, shows, next_shows })
 }

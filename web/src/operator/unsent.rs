@@ -5,8 +5,8 @@ use holdfast_model::deliveries::DeliveriesView;
 use crate::client::api::Api;
 use crate::client::error::PageError;
 
-/// Pages of a list that are read.
-const PAGES_MAX: usize = 5;
+/// Orders that a list shows.
+const ORDERS_MAX: usize = 500;
 
 pub struct Unsent {
     /// The name in the list's route, and its anchor on the page.
@@ -14,7 +14,7 @@ pub struct Unsent {
     pub heading: &'static str,
     pub advice: &'static str,
     pub orders: Vec<DeliveriesView<'static>>,
-    pub is_whole: bool,
+    pub is_cut: bool,
 }
 
 impl Unsent {
@@ -38,7 +38,8 @@ impl Unsent {
         heading: &'static str,
         advice: &'static str,
     ) -> Result<Unsent, PageError> {
-        let (orders, is_whole) = api.rows(&format!("/api/operator/{name}-deliveries"), &[], PAGES_MAX).await?;
-        Ok(Unsent { name, heading, advice, orders, is_whole })
+        let (path, mut is_cut) = (format!("/api/operator/{name}-deliveries"), false);
+        let orders = api.rows(&path, &[], "", ORDERS_MAX).await?.noting(&mut is_cut);
+        Ok(Unsent { name, heading, advice, orders, is_cut })
     }
 }

@@ -25,8 +25,7 @@ use crate::ui::{back_office, shown};
 const PAGE: &str = "/refund-requests";
 /// Requests on one page.
 const ROWS: &str = "20";
-/// The pages of 100 requests in which a decided one is looked up, until the cluster compares it.
-const SEARCHED_PAGES_MAX: usize = 20;
+const COUNTED_MAX: usize = 100;
 
 pub fn routes() -> PageRoutes {
     PageRoutes::default().page(PAGE, Load::Exempt, list).form(PAGE, "/{id}/grant", Load::Exempt, grant).form(
@@ -84,12 +83,8 @@ async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
 
 /// Returns how many requests wait for the visitor, in words; empty if none does, or if they cannot be read.
 pub async fn count(visit: &Visit) -> String {
-    match visit.api.rows::<serde::de::IgnoredAny>("/api/refund-requests", &[], 1).await {
-        Ok((requests, _)) if requests.is_empty() => String::new(),
-        Ok((requests, true)) => requests.len().to_string(),
-        Ok((requests, false)) => format!("more than {}", requests.len()),
-        Err(_) => String::new(),
-    }
+    let requests = visit.api.rows::<serde::de::IgnoredAny>("/api/refund-requests", &[], "", COUNTED_MAX).await;
+    requests.map(|requests| requests.counted()).unwrap_or_default()
 }
 
 /// Returns the word by which the next page knows what became of a seller's refund.
@@ -139,11 +134,9 @@ async fn list(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// Returns the body of a decision, with the tickets and the amount that its form has shown.
 async fn as_shown(visit: &Visit, order: &str, form: &Form, body: Value) -> Result<Value, PageError> {
     let now = async {
-        let (requests, is_whole) = visit.api.rows::<Request>("/api/refund-requests", &[], SEARCHED_PAGES_MAX).await?;
-        match requests.iter().find(|request| request.order_id.to_string() == order) {
-            None if !is_whole => Err(PageError::conflict("too_many", "Decide this request on its order’s page")),
-            request => Ok(request.map(stake).unwrap_or_default()),
-        }
+        let requests = visit.api.all_rows::<Request>("/api/refund-requests", &[]).await?;
+        let request = requests.iter().find(|request| request.order_id.to_string() == order);
+        Ok(request.map(stake).unwrap_or_default())
     };
     shown::check_until_raised(visit, form, &body, now).await?;
     Ok(shown::expecting(visit, form, body))

@@ -2,6 +2,7 @@
 //! from the whole list. A short list is always current: visitors share its reads, and it is not read again while the
 //! ledger stays the same. A long one is cached.
 
+use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
@@ -11,9 +12,10 @@ use holdfast_ledger::identity::normalised;
 use holdfast_ledger::show_times::lasts_several_days;
 use tokio::time::Instant;
 
+use super::production::Production;
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
-use crate::ui::cache::Cached;
+use crate::ui::cache::{Cached, KeyedCache};
 use crate::ui::views::{Show, ShowList};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
@@ -23,9 +25,12 @@ const PAGES_MAX: usize = 200;
 /// How long a list serves while the ledger stays the same. Sales also start and end by the clock.
 const UNCHANGED_LIFETIME: Duration = Duration::from_millis(100);
 
+/// Organisers whose long lists are cached.
+const ORGANISERS_MAX: usize = 32;
+
 /// A show, with what the filters compare.
 pub struct Entry {
-    pub show: Show,
+    pub show: Arc<Show>,
     /// `2027-07-25`, in the venue's time zone.
     pub day: String,
     /// The day of its end, if it lasts more than 24 hours. Otherwise empty.
@@ -47,7 +52,7 @@ impl Entry {
                 || format!("{}\n{}", normalised(&show.name), normalised(show.venue())),
                 |id| id.to_string(),
             ),
-            show: show.without_long_texts(),
+            show: Arc::new(show.without_long_texts()),
         }
     }
 }
@@ -61,6 +66,10 @@ fn last_day(show: &Show) -> Option<String> {
 pub struct Catalogue {
     /// The soonest first.
     pub entries: Vec<Entry>,
+    /// All entries, grouped. Most visitors set no filter, and their page costs the same for any number of shows.
+    productions: Vec<Production>,
+    /// The cities of the shows in alphabetical order, each once.
+    pub cities: Vec<String>,
     /// There are more shows than these.
     pub is_cut: bool,
     /// The list may be stale, because the cluster is unavailable.
@@ -105,6 +114,23 @@ impl Catalogue {
         Ok(Arc::clone(&*found))
     }
 
+    /// Returns the shows of an organiser.
+    pub async fn of_organiser(visit: &Visit, id: &str) -> Result<Arc<Catalogue>, PageError> {
+        let cached = visit.pages.cache::<KeyedCache<Catalogue, ORGANISERS_MAX>>().entry(id);
+        if let Some(catalogue) = cached.current() {
+            return Ok(catalogue);
+        }
+        let (api, search) = (visit.public_api(), [("organiser", id)]);
+        let read = async {
+            let first = page(&api, &search, "").await?;
+            match first.next {
+                Some(_) => cached.get(|_| Catalogue::complete(&api, &search, first)).await,
+                None => Catalogue::complete(&api, &search, first).await.map(Arc::new),
+            }
+        };
+        Ok(Arc::clone(&*visit.shared(&query(&search), read).await?))
+    }
+
     async fn all(visit: &Visit) -> Result<Arc<Catalogue>, PageError> {
         let api = visit.public_api();
         let latest = visit.pages.cache::<Latest>();
@@ -137,37 +163,43 @@ impl Catalogue {
             list.next = more.next;
         }
         list.shows.sort_by(|one, other| one.starts_at.iso().cmp(other.starts_at.iso()));
-        let entries = list.shows.into_iter().map(Entry::new).collect();
-        Ok(Catalogue { entries, is_cut: list.next.is_some(), paused: api.is_paused() })
-    }
-
-    /// Returns the cities of the shows in alphabetical order, each once.
-    pub fn cities(&self) -> Vec<String> {
-        let mut seen = BTreeSet::new();
-        let mut firsts: Vec<&Entry> =
-            self.entries.iter().filter(|entry| !entry.city.is_empty() && seen.insert(&entry.city)).collect();
-        firsts.sort_by_key(|entry| &entry.city);
-        firsts.into_iter().map(|entry| entry.show.city().to_string()).collect()
+        let entries: Vec<Entry> = list.shows.into_iter().map(Entry::new).collect();
+        let (productions, cities) = (productions_of(entries.iter()), cities_of(&entries));
+        Ok(Catalogue { entries, productions, cities, is_cut: list.next.is_some(), paused: api.is_paused() })
     }
 
     /// Returns the shows in a city and within days, as the dates of their productions. An empty filter allows all.
-    pub fn productions(&self, city: &str, first_day: &str, last_day: &str) -> Vec<Vec<&Show>> {
+    pub fn productions(&self, city: &str, first_day: &str, last_day: &str) -> Cow<'_, [Production]> {
+        if [city, first_day, last_day] == [""; 3] {
+            return Cow::Borrowed(&self.productions);
+        }
         let city = normalised(city);
         let is_wanted = |entry: &&Entry| {
             (city.is_empty() || entry.city == city)
                 && first_day <= entry.day.as_str().max(&entry.last_day)
                 && (last_day.is_empty() || entry.day.as_str() <= last_day)
         };
-        let (mut productions, mut positions) = (Vec::<Vec<&Show>>::new(), HashMap::new());
-        for entry in self.entries.iter().filter(is_wanted) {
-            let at = *positions.entry(&entry.production).or_insert(productions.len());
-            match productions.get_mut(at) {
-                Some(dates) => dates.push(&entry.show),
-                None => productions.push(vec![&entry.show]),
-            }
-        }
-        productions
+        Cow::Owned(productions_of(self.entries.iter().filter(is_wanted)))
     }
+}
+
+fn cities_of(entries: &[Entry]) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    let mut firsts: Vec<&Entry> = entries.iter().filter(|it| !it.city.is_empty() && seen.insert(&it.city)).collect();
+    firsts.sort_by_key(|entry| &entry.city);
+    firsts.into_iter().map(|entry| entry.show.city().to_string()).collect()
+}
+
+fn productions_of<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<Production> {
+    let (mut productions, mut positions) = (Vec::<Vec<Arc<Show>>>::new(), HashMap::new());
+    for entry in entries {
+        let at = *positions.entry(&entry.production).or_insert(productions.len());
+        match productions.get_mut(at) {
+            Some(dates) => dates.push(entry.show.clone()),
+            None => productions.push(vec![entry.show.clone()]),
+        }
+    }
+    productions.into_iter().filter_map(Production::new).collect()
 }
 
 async fn page(api: &Api, search: &[(&str, &str)], cursor: &str) -> Result<ShowList, PageError> {

@@ -1,6 +1,7 @@
 //! The front page: shows as cards, soonest first, and then the tickets that belong to none. A search finds shows, and
 //! single tickets if no show matches. A shop with one show opens on it.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use askama::Template;
@@ -13,6 +14,7 @@ use serde::Deserialize;
 
 use super::catalogue::Catalogue;
 use super::loose::LooseTickets;
+use super::production::Production;
 use super::shows::code::BuyersShow;
 use super::shows::{dates, organised};
 use crate::client::api::{encoded, query, read_or_stale};
@@ -20,7 +22,7 @@ use crate::client::error::PageError;
 use crate::ui::cache::Cached;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::FormState;
-use crate::ui::views::{Card, Show, Ticket};
+use crate::ui::views::{Card, Ticket};
 use crate::ui::visit::{Visit, go};
 
 /// Productions or tickets on one page.
@@ -103,7 +105,7 @@ impl Search {
     }
 
     /// Returns those of its shows that match the days and the city, as the dates of their productions.
-    fn productions<'a>(&self, catalogue: &'a Catalogue) -> Vec<Vec<&'a Show>> {
+    fn productions<'a>(&self, catalogue: &'a Catalogue) -> Cow<'a, [Production]> {
         let [city, from, until] = self.when_and_where().map(|(_, value)| value);
         catalogue.productions(city, from, until)
     }
@@ -122,7 +124,7 @@ impl Search {
 #[derive(Default)]
 struct Results {
     cards: Vec<Card>,
-    /// The number of matching shows on all pages, if it is known.
+    /// The number of shows that match a search on all pages, if it is known.
     shows: Option<usize>,
     /// The cities that the visitor can choose from.
     cities: Vec<String>,
@@ -208,13 +210,15 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 async fn found_dates(visit: &Visit, search: &Search) -> Result<Response, PageError> {
     let (id, catalogue) = (search.dates_of.as_str(), search.catalogue(visit).await?);
     let productions = search.productions(&catalogue);
-    let Some(all) = productions.iter().find(|dates| dates.iter().any(|date| id.parse() == Ok(date.id))) else {
+    let Some(all) =
+        productions.iter().map(|it| &it.dates).find(|dates| dates.iter().any(|date| id.parse() == Ok(date.id)))
+    else {
         return Ok(go(&format!("/shows/{}/dates", encoded(id))));
     };
     let after = search.after.parse::<usize>().unwrap_or_default().min(all.len());
     let end = all.len().min(after + ROWS);
     let next = (end < all.len()).then(|| search.at(&[("datesOf", id), ("after", &end.to_string())]));
-    dates::found(visit, all[0], &all[after..end], next)
+    dates::found(visit, &all[0], &all[after..end], next)
 }
 
 async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
@@ -229,14 +233,15 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
         true => Results { next: Some(search.at(&[("after", &end.to_string())])), ..Results::default() },
         false => Results { is_cut: catalogue.is_cut, ..after_the_shows(visit, search, productions.is_empty()).await? },
     };
-    let card = |dates: &Vec<&Show>| {
-        let first = dates.first().filter(|_| search.is_filtered());
+    let card = |production: &Production| {
+        let first = production.dates.first().filter(|_| search.is_filtered());
         let found_dates = first.map(|date| search.at(&[("datesOf", &date.id.to_string())]));
-        Some(Card { found_dates, ..Card::of_production(dates)? })
+        Card { found_dates, ..production.card() }
     };
-    results.cards = productions.iter().skip(after).take(ROWS).filter_map(card).collect();
-    results.shows = (!catalogue.is_cut).then(|| productions.iter().map(Vec::len).sum());
-    results.cities = catalogue.cities();
+    results.cards = productions.iter().skip(after).take(ROWS).map(card).collect();
+    results.shows =
+        (search.is_filtered() && !catalogue.is_cut).then(|| productions.iter().map(|it| it.dates.len()).sum());
+    results.cities = catalogue.cities.clone();
     results.paused = catalogue.paused;
     let is_all = !search.is_filtered() && !search.is_further() && results.tickets.is_empty();
     if let ([only], true) = (catalogue.entries.as_slice(), is_all) {

@@ -20,6 +20,7 @@ mod organiser;
 pub mod own_order;
 mod paying;
 mod placing;
+mod production;
 mod questions;
 pub mod refund_form;
 mod resale;

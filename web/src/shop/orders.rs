@@ -395,7 +395,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         _ if order.may_be_charged && is_payment_open => Some(OPEN_ATTEMPT_S),
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
-    let (checkout, refund_rule) = Checkout::of(visit, &order, show.map(Into::into));
+    let (checkout, refund_rule) = Checkout::of(visit, &order, show);
     let takes_payments = visit.takes_cards();
     let payment_request = payment_request.as_ref().filter(|_| order.awaits_transfer()).map(PaymentRequestView::printed);
     let card_form = visit.card_form.clone().filter(|_| takes_payments && !order.is_free());

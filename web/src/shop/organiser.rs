@@ -7,6 +7,7 @@ use holdfast_model::organisers::SellerView;
 use http::Uri;
 
 use super::catalogue::Catalogue;
+use super::production::Production;
 use super::shows::code::CODE;
 use crate::client::api::{encoded, parameter, query, read_or_stale};
 use crate::client::error::PageError;
@@ -14,8 +15,7 @@ use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::Card;
 use crate::ui::visit::Visit;
 
-/// The most productions that the page lists.
-const CARDS_MAX: usize = 200;
+const CARDS_PER_PAGE: usize = 48;
 
 #[derive(Template)]
 #[template(path = "organiser.html")]
@@ -23,7 +23,8 @@ struct OrganiserPage {
     chrome: Chrome,
     seller: SellerView,
     cards: Vec<Card>,
-    /// They have more events than these.
+    next: Option<String>,
+    /// They have more events than all pages list.
     is_cut: bool,
 }
 
@@ -38,14 +39,18 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     // `me` would be the visitor's private profile.
     let id = id.parse::<holdfast_ledger::id::UserId>().map_err(|_| PageError::no_page())?.to_string();
     let seller = read_or_stale(&visit.api, &format!("/api/organisers/{}", encoded(&id)), &[]).await?.json()?;
-    let catalogue = Catalogue::of(&visit, &[("organiser", &id)]).await?;
+    let catalogue = Catalogue::of_organiser(&visit, &id).await?;
     let productions = catalogue.productions("", "", "");
     let code = parameter(&uri, "code");
-    let cards = productions.iter().take(CARDS_MAX).filter_map(|dates| Card::of_production(dates));
+    let after: usize = parameter(&uri, "after").parse().unwrap_or_default();
+    let cards = productions.iter().skip(after).take(CARDS_PER_PAGE).map(Production::card);
+    let end = after.saturating_add(CARDS_PER_PAGE);
+    let link = || format!("/organisers/{id}{}", query(&[(CODE, &code), ("after", &end.to_string())]));
     ok(&OrganiserPage {
         chrome: Chrome::new(&visit, "home").paused(catalogue.paused),
         seller,
         cards: cards.map(|card| with_query(card, &query(&[(CODE, &code)]))).collect(),
-        is_cut: catalogue.is_cut || productions.len() > CARDS_MAX,
+        next: (end < productions.len()).then(link),
+        is_cut: catalogue.is_cut && end >= productions.len(),
     })
 }

@@ -13,13 +13,16 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::discounts::{CodeView, DiscountView};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use super::discount_bodies::{ChangeBody, DiscountBody, EndedCodesBody, NewCodesBody};
+use crate::app::steps::Reach;
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Paging;
+use crate::extract::paging::{PAGES_MAX, Paging};
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery, acting, idempotency};
+use crate::extract::{Fresh, Limited, PageQuery, PathText, QueryOf, ReadQuery, acting, idempotency};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, located, marked};
@@ -58,15 +61,16 @@ fn find(state: &Ledger, organiser: UserId, id: DiscountId) -> Result<Option<Disc
 fn page(
     state: &Ledger,
     organiser: UserId,
+    search: &str,
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<DiscountView>, StoreError> {
-    let Page { rows: discounts, mut next } = query::discounts(state, organiser, after, limit)?;
+    let Page { rows: discounts, mut next } = query::discounts(state, organiser, search, after, limit)?;
     let mut rows = Vec::new();
     let mut codes_read = 0;
     for (id, discount) in discounts {
         if codes_read >= CODES_PER_PAGE {
-            next = query::discounts(state, organiser, after, rows.len())?.next;
+            next = query::discounts(state, organiser, search, after, rows.len())?.next;
             break;
         }
         let codes = query::discount_codes(state, id)?;
@@ -101,18 +105,39 @@ async fn saved(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> R
     })
 }
 
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct DiscountsQuery {
+    /// Parts of a discount's name, or one of its codes.
+    q: Option<String>,
+    /// `false`: `codes` is empty in each discount.
+    codes: Option<bool>,
+}
+
 /// `GET /api/organisers/me/discounts`: returns the discounts of the organiser for whom the caller works, the newest
-/// first. A page ends early once it has 20,000 codes.
+/// first. A page ends early once it has 20,000 codes. That of a search may be short, and still have a next one.
 #[utoipa::path(
-    get, path = "/api/organisers/me/discounts", tag = "organisers", security(("session" = [])), params(PageQuery),
+    get, path = "/api/organisers/me/discounts", tag = "organisers", security(("session" = [])), params(DiscountsQuery, PageQuery),
     responses(
         (status = 200, description = "A page of discounts", body = Vec<DiscountView>),
     )
 )]
-pub async fn list_discounts(State(app): State<App>, caller: Caller, paging: Paging) -> Result<Response, ApiError> {
+pub async fn list_discounts(
+    State(app): State<App>,
+    caller: Caller,
+    QueryOf(asked): QueryOf<DiscountsQuery>,
+    paging: Paging,
+) -> Result<Response, ApiError> {
     let organiser = organiser(&app, &caller, paging.freshness).await?;
-    let read = |state: &Ledger, after: Option<&Cursor>, limit| page(state, organiser, after, limit);
-    Ok(paging.respond(&paging.read(&app, read).await?, |view| view))
+    let search = asked.q.as_deref().unwrap_or_default().trim();
+    if asked.codes != Some(false) {
+        let read = |state: &Ledger, after: Option<&Cursor>, limit| page(state, organiser, search, after, limit);
+        return Ok(paging.respond(&paging.read(&app, read).await?, |view| view));
+    }
+    let reach = Reach { after: paging.after.as_ref(), rows_max: paging.limit, pages_max: PAGES_MAX };
+    let read = |state: &Ledger, after: Option<&Cursor>, limit| query::discounts(state, organiser, search, after, limit);
+    let seen = app.search(paging.freshness, reach, read).await?;
+    Ok(paging.respond(&seen, |(id, discount)| view(*id, discount.clone(), Vec::new())))
 }
 
 /// `POST /api/organisers/me/discounts`: creates a discount with its codes. It lowers standard prices and their steps, but

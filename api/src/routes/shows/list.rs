@@ -1,8 +1,10 @@
 //! The list of shows, with search, filters and pagination.
 //!
-//! A search for a word that occurs in some show uses the indexes of names and sections. Any other, such as one for a
-//! date or with a typo, scans the shows by start time. One request scans a bounded number of them, and returns a cursor
-//! to continue.
+//! A search for a word that occurs in some show uses the indexes of names and sections. So does one with a typo. A
+//! search for only a date, initials or an organiser scans the shows by start time. One request scans a bounded number of
+//! them, and returns a cursor to continue.
+
+use std::collections::BTreeSet;
 
 use axum::extract::State;
 use axum::response::Response;
@@ -11,7 +13,7 @@ use holdfast_intake::moment;
 use holdfast_ledger::entities::{Permission, Show, ShowDetails};
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::query::{self, Cursor, Page, ShowFilter};
+use holdfast_ledger::query::{self, Cursor, Page, SellerFilter, ShowFilter};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::choices;
 use holdfast_model::shows::ShowView;
@@ -19,7 +21,7 @@ use holdfast_raft::node::Consistency;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use super::matching::{Search, Zones};
+use super::matching::{Search, Zones, fits};
 use super::view::{StockedShow, show_view};
 use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
@@ -49,6 +51,11 @@ pub struct ShowsQuery {
     /// `me`: the shows that the caller organises or has tickets in, drafts and past ones too.
     #[param(value_type = Option<choices::OwnSeller>, inline)]
     seller: Option<String>,
+    /// With `seller`: only the dates of this production.
+    #[param(value_type = Option<EntityId>)]
+    production_id: Option<String>,
+    /// With `seller`, `true`: the latest start comes first.
+    latest_first: Option<bool>,
     /// The id of an organiser: only their published shows that are not over.
     #[param(value_type = Option<EntityId>)]
     organiser: Option<String>,
@@ -75,8 +82,10 @@ enum Source {
     Listed(ShowFilter),
     /// Shows that have the searched word only in a section or a category.
     BySection(ShowFilter),
+    /// Shows that have one of these words, which are the searched one without its typo.
+    Corrected(BTreeSet<String>, ShowFilter),
     Named(String, Option<u64>),
-    OfSeller(UserId),
+    OfSeller(UserId, SellerFilter),
     /// The published shows of an organiser that are not over.
     OfOrganiser(UserId),
 }
@@ -117,8 +126,14 @@ impl ShowsQuery {
         &self,
         app: &App,
         caller: Result<Caller, ApiError>,
+        wanted: &Wanted,
         freshness: Consistency,
     ) -> Result<Option<Source>, ApiError> {
+        let production = given(&self.production_id).map(|id| path_id(id, "productionId")).transpose()?;
+        let is_latest_first = self.latest_first == Some(true);
+        if given(&self.seller).is_none() && (production.is_some() || is_latest_first) {
+            return Err(ApiError::bad_field("seller", "required", "productionId and latestFirst need seller"));
+        }
         if let Some(id) = given(&self.organiser) {
             return match given(&self.seller).or(given(&self.name)) {
                 None => Ok(Some(Source::OfOrganiser(path_id(id, "organiser")?))),
@@ -128,7 +143,10 @@ impl ShowsQuery {
         match (given(&self.seller), given(&self.name), time_ms(&self.starts_at, "startsAt")?) {
             (None, None, None) => Ok(None),
             (Some("me"), None, None) => {
-                Ok(Some(Source::OfSeller(acting::workplace(app, &caller?, Permission::View, freshness).await?)))
+                let seller = acting::workplace(app, &caller?, Permission::View, freshness).await?;
+                let from_ms = wanted.from_ms.unwrap_or(0);
+                let filter = SellerFilter { from_ms, to_ms: wanted.to_ms, production, is_latest_first };
+                Ok(Some(Source::OfSeller(seller, filter)))
             }
             (None, Some(name), starts_ms) => Ok(Some(Source::Named(name.to_string(), starts_ms))),
             (None, None, Some(_)) => Err(ApiError::bad_field("startsAt", "invalid", "startsAt needs name")),
@@ -141,13 +159,24 @@ impl ShowsQuery {
 
 impl Wanted {
     /// Returns the indexes of the shows that are not over, in the order in which they are read.
-    fn upcoming(&self, state: &Ledger, now_ms: u64) -> Result<Vec<Source>, StoreError> {
+    async fn upcoming(&self, app: &App, now_ms: u64) -> Result<Vec<Source>, ApiError> {
         let (from_ms, running) = (self.from_ms.unwrap_or(now_ms), self.from_ms.is_none());
         let filter = ShowFilter { search: None, from_ms, to_ms: self.to_ms, running };
-        for word in self.search.iter().flat_map(Search::name_words) {
-            if !query::show_words(state, word, 1)?.is_empty() || query::is_section_word(state, word)? {
+        let words = self.search.as_ref().map(Search::name_words).unwrap_or_default();
+        for word in words.iter().copied() {
+            let is_indexed = |state: &Ledger| {
+                Ok(!query::show_words(state, word, 1)?.is_empty() || query::is_section_word(state, word)?)
+            };
+            if app.node.read(Consistency::Stale, is_indexed).await? {
                 let filter = ShowFilter { search: Some(word.to_string()), ..filter };
                 return Ok(vec![Source::Listed(filter.clone()), Source::BySection(filter)]);
+            }
+        }
+        for word in words {
+            if !app.organiser_words.may_have(&app.node, |name| fits(word, name)).await?
+                && let Some(similar) = app.node.read(Consistency::Stale, |it| query::similar_words(it, word)).await?
+            {
+                return Ok(vec![Source::Corrected(similar, filter)]);
             }
         }
         Ok(running.then_some(Source::Running).into_iter().chain([Source::Listed(filter)]).collect())
@@ -219,14 +248,13 @@ impl Scan<'_> {
             Source::Running => query::shows_running(state, self.now_ms, after, limit),
             Source::Listed(filter) => query::shows(state, filter, after, limit),
             Source::BySection(filter) => query::shows_by_section(state, filter, after, limit),
+            Source::Corrected(words, filter) => query::shows_with_words(state, words, filter, after, limit),
             Source::Named(name, starts_ms) => query::shows_named(state, name, *starts_ms, after, limit),
             Source::OfOrganiser(user) => {
                 let from_ms = self.now_ms.saturating_sub(RUNNING_MS_MAX).max(self.wanted.from_ms.unwrap_or(0));
                 query::shows_of_seller(state, *user, from_ms, after, limit)
             }
-            Source::OfSeller(user) => {
-                query::shows_of_seller(state, *user, self.wanted.from_ms.unwrap_or(0), after, limit)
-            }
+            Source::OfSeller(user, filter) => query::filtered_shows_of_seller(state, *user, filter, after, limit),
         }
     }
 
@@ -249,18 +277,10 @@ impl Scan<'_> {
             if is_hidden || !self.wanted.has(state, id, &show, &mut self.zones)? {
                 continue;
             }
-            let mut stocked = StockedShow::read(self.app, state, id, show)?;
-            match (source, stocked.show.organiser) {
-                (Source::OfSeller(seller), None) => stocked.own = Some(query::stock_of_seller(state, id, *seller)?),
-                (Source::OfSeller(_), Some(_)) => {
-                    // The organiser's staff also see the categories that sell only by code.
-                    let (show, categories) = (&stocked.show, query::categories(state, &stocked.show)?);
-                    let all = categories.iter().map(|(_, it)| it);
-                    stocked.availability.stock.free =
-                        show.stock_of(all, |it| !show.is_after_days(it.days, self.now_ms)).free;
-                }
-                _ => {}
-            }
+            let stocked = match source {
+                Source::OfSeller(seller, _) => StockedShow::of_seller(self.app, state, id, show, *seller)?,
+                _ => StockedShow::read(self.app, state, id, show)?,
+            };
             if self.has_price(state, id, &stocked)? {
                 rows.push(stocked);
             }
@@ -291,7 +311,8 @@ pub async fn list(
     QueryOf(query): QueryOf<ShowsQuery>,
     mut listing: Paging,
 ) -> Result<Response, ApiError> {
-    let (wanted, named) = (query.wanted()?, query.source(&app, caller, listing.freshness).await?);
+    let wanted = query.wanted()?;
+    let named = query.source(&app, caller, &wanted, listing.freshness).await?;
     let seen = listing.read_first(&app, |state| Ok(query::shows_are_ready(state))).await?;
     if !seen.value {
         let message = "Existing tickets are still being assigned to their shows";
@@ -299,7 +320,7 @@ pub async fn list(
     }
     let sources = match named {
         Some(source) => vec![source],
-        None => app.node.read(Consistency::Stale, |state| wanted.upcoming(state, seen.now_ms)).await?,
+        None => wanted.upcoming(&app, seen.now_ms).await?,
     };
     let mut scan = Scan { app: &app, wanted: &wanted, now_ms: seen.now_ms, zones: Zones::default() };
     let (mut rows, mut position) = (Vec::new(), listing.after.as_ref().map(Position::of).unwrap_or_default());

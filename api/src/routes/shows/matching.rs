@@ -78,7 +78,7 @@ impl Search {
         let names = [words(&show.name), words(&show.venue), words(&show.city), words(&show.organiser_name)].concat();
         let initials: String = names.iter().filter_map(|name| name.chars().next()).collect();
         let is_named = |word: &&String| {
-            names.iter().any(|name| name.starts_with(word.as_str()) || is_almost(word, name))
+            names.iter().any(|name| fits(word, name))
                 || in_sections.contains(&word.as_str())
                 || (2..=INITIALS_MAX).contains(&word.len()) && initials.contains(word.as_str())
         };
@@ -110,6 +110,11 @@ impl Zones {
         let shown = self.0.entry(show.zone.clone()).or_insert_with(read).show(show.starts_ms);
         shown.map(|shown| words(&shown.day)).unwrap_or_default()
     }
+}
+
+/// Returns whether a searched word begins a word of a name, or is that word with a typo.
+pub fn fits(word: &str, name: &str) -> bool {
+    name.starts_with(word) || is_almost(word, name)
 }
 
 /// Reads `26` or `26th`.

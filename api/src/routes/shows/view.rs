@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{BankTerms, Show, ShowStatus, Stock};
-use holdfast_ledger::id::ShowId;
+use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::outcome::Closed;
 use holdfast_ledger::query::{self, Availability};
 use holdfast_ledger::storage::store::StoreError;
@@ -26,6 +26,19 @@ pub struct StockedShow {
 impl StockedShow {
     pub fn read(app: &App, state: &Ledger, id: ShowId, show: Show) -> Result<StockedShow, StoreError> {
         let availability = query::availability(state, id, &show, app.time_of(state).now_ms)?;
+        Ok(StockedShow { id, show, availability, own: None })
+    }
+
+    /// Reads a show for its seller. An organiser also sees the categories that sell only by code.
+    pub fn of_seller(app: &App, state: &Ledger, id: ShowId, show: Show, seller: UserId) -> Result<Self, StoreError> {
+        if show.organiser.is_none() {
+            let own = Some(query::stock_of_seller(state, id, seller)?);
+            return Ok(StockedShow { own, ..StockedShow::read(app, state, id, show)? });
+        }
+        let (categories, now_ms) = (query::categories(state, &show)?, app.time_of(state).now_ms);
+        let mut availability = query::availability_of_categories(state, &show, &categories, now_ms)?;
+        let all = categories.iter().map(|(_, category)| category);
+        availability.stock.free = show.stock_of(all, |it| !show.is_after_days(it.days, now_ms)).free;
         Ok(StockedShow { id, show, availability, own: None })
     }
 }

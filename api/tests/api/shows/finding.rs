@@ -1,6 +1,7 @@
 //! The list of shows is complete and in order, however many there are.
 
 use futures_util::future::join_all;
+use holdfast_ledger::storage::tables::Table;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::world::World;
 use serde_json::{Value, json};
@@ -34,6 +35,11 @@ async fn a_thousand_shows_are_listed_and_searched_whole() {
     assert_eq!(prices("minPrice=499&maxPrice=501&limit=2").await, [499, 500, 501]);
     assert_eq!(prices("from=2099-06-02T00:00:00Z&to=2099-06-02T01:00:00Z").await, [41, 42]);
     assert_eq!(prices("q=mets").await, [0; 0]);
+    for (query, found) in [("q=zebra", 0), ("q=dogers", 20), ("q=odgers", 20), ("q=dodgres", 20), ("q=doddgerz", 0)] {
+        let before = world.rows_read_from(Table::Shows);
+        assert_eq!(prices(query).await.len(), found, "{query}");
+        assert_eq!(world.rows_read_from(Table::Shows) - before, found as u64, "{query}");
+    }
     assert_eq!(seller.get("/api/shows?q=dogers").await.body.as_array().unwrap().len(), 20, "in one response");
 }
 
@@ -89,4 +95,66 @@ async fn the_list_has_what_can_still_be_visited() {
     assert_eq!(seller.get("/api/shows?seller=me").await.body.as_array().unwrap().len(), 4);
     nobody.get("/api/shows?seller=me").await.is(401);
     assert_eq!(each(&nobody.get("/api/tickets?show=none").await.body, "title"), ["Voucher"]);
+}
+
+async fn published(organiser: &Client, details: Value) -> Show {
+    let mut show = Show::draft(organiser, details).await;
+    show.category(json!({"name": "Standing", "price": 5, "capacity": 9})).await;
+    show.publish().await;
+    show
+}
+
+async fn names(client: &Client, query: &str) -> Vec<String> {
+    let shows = all_pages(client, &format!("/api/shows?{query}")).await;
+    each(&shows, "name").into_iter().map(|name| name.as_str().unwrap().to_string()).collect()
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_typo_finds_the_shows_of_each_similar_word_once() {
+    let organiser = Client::signed_up(&World::fresh().await.url).await;
+    for name in ["Mare", "Mars and Mare", "Marsh", "Mars", "Märk", "Marxist"] {
+        published(&organiser, json!({ "name": name })).await;
+    }
+    for limit in [1, 50] {
+        let found = names(&organiser, &format!("q=marz&limit={limit}")).await;
+        assert_eq!(found, ["Mare", "Mars and Mare", "Märk", "Mars"]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_organisers_name_finds_their_shows_as_soon_as_it_is_saved() {
+    let world = World::fresh().await;
+    let mut organiser = Client::signed_up(&world.url).await;
+    published(&organiser, json!({"name": "Hamlet", "organiserName": "Zebra Players"})).await;
+    let mut lear = published(&organiser, json!({"name": "Lear"})).await;
+    assert_eq!(names(&organiser, "q=zebra").await, ["Hamlet"]);
+    assert_eq!(names(&organiser, "q=quokka").await, [""; 0]);
+    let profile = json!({"name": "Quokka Club", "contactEmail": "club@example.com"});
+    organiser.put("/api/organisers/me", profile).await.is(200);
+    assert_eq!(names(&organiser, "q=quoka").await, ["Lear"]);
+    lear.send("PATCH", "", json!({"organiserName": "Wombat Stage"})).await.is(200);
+    assert_eq!(names(&organiser, "q=wombat").await, ["Lear"]);
+
+    // The state forgets its new words after a thousand.
+    for first in (0..1_100).step_by(25) {
+        let words: Vec<String> = (first..first + 25).map(|number| format!("x{number}")).collect();
+        Show::draft(&organiser, json!({"organiserName": words.join(" ")})).await;
+    }
+    assert_eq!(names(&organiser, "q=wombat").await, ["Lear"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_seller_lists_a_production_or_a_period_in_both_orders() {
+    let (mut organiser, other) = (Client::new().await, Client::new().await);
+    let night = |name: &str, day: u32, production: &Value| json!({"name": name, "startsAt": format!("2099-06-0{day}T19:00:00Z"), "productionId": production});
+    let mut first = Show::draft(&organiser, night("A", 1, &Value::Null)).await;
+    let production = first.send("GET", "", Value::Null).await.body["productionId"].clone();
+    Show::draft(&organiser, night("B", 2, &Value::Null)).await;
+    Show::draft(&organiser, night("C", 3, &production)).await;
+    let dates = format!("seller=me&limit=1&productionId={}", production.as_str().unwrap());
+    assert_eq!(names(&organiser, &dates).await, ["A", "C"]);
+    assert_eq!(names(&other, &dates).await, [""; 0]);
+    assert_eq!(names(&organiser, "seller=me&limit=1&latestFirst=true").await, ["C", "B", "A"]);
+    assert_eq!(names(&organiser, "seller=me&latestFirst=true&to=2099-06-03T19:00:00Z").await, ["B", "A"]);
+    organiser.get("/api/shows?latestFirst=true").await.is(400);
 }

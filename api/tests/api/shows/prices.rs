@@ -2,8 +2,9 @@
 
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
 use holdfast_ledger::entities::Policy;
+use holdfast_ledger::storage::tables::Table;
 use holdfast_testkit::client::{Client, nobody};
-use holdfast_testkit::world::{World, settings};
+use holdfast_testkit::world::{World, limited, settings};
 use serde_json::{Value, json};
 
 use super::guests::mailer;
@@ -226,4 +227,24 @@ async fn a_category_names_its_current_price_and_an_order_gets_it() {
     let current = json!([{"name": "Early bird", "price": 10, "left": 1}, [{"price": 18}], true, null]);
     let automatic = |at: usize| &floor["prices"][at]["automatic"];
     assert_eq!(json!([floor["currentPrice"], floor["nextPrices"], automatic(0), automatic(1)]), current);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_lock_with_a_code_reads_only_the_category_that_it_names() {
+    let world = World::fresh().await;
+    let url = world.with(limited(1_000));
+    let (organiser, mut reads) = (Client::signed_up(&world.url).await, Vec::new());
+    for others in [1, 30] {
+        let mut show = Show::draft(&organiser, json!({})).await;
+        for number in 0..others {
+            show.category(json!({"name": format!("Band {number}"), "price": 20, "capacity": 9})).await;
+        }
+        let prices = json!([{"name": "Fans", "price": 12, "code": "fans"}]);
+        let last = show.category(json!({"name": "Floor", "price": 20, "capacity": 9, "prices": prices})).await;
+        show.publish().await;
+        let (buyer, before) = (Client::signed_up(&url).await, world.rows_read_from(Table::Categories));
+        show.order(&buyer, json!({"quantity": 1, "categoryId": last, "code": "fans"})).await.is(201);
+        reads.push(world.rows_read_from(Table::Categories) - before);
+    }
+    assert_eq!(reads[0], reads[1]);
 }

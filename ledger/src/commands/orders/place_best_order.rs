@@ -64,7 +64,12 @@ pub(super) fn choose<S: Write>(
         entry.check_pass(id, user)?;
     }
     let access = PriceAccess::Buyer { now_ms: entry.now_ms(), code };
-    let ids = entry.show_required(id)?.categories.clone();
+    let mut ids = entry.show_required(id)?.categories.clone();
+    // The moment of indexing decides what is stored, so it does not depend on the categories that are named.
+    if !ids.is_empty() {
+        entry.index_runs()?;
+    }
+    ids.retain(|id| parties.iter().any(|party| party.preference.concerns(id)));
     ids.iter().try_for_each(|id| entry.category_required(*id).map(drop))?;
     let show = entry.cached.shows.required(entry.state, *id.as_bytes())?;
     let categories: Vec<_> =

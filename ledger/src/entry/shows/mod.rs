@@ -122,6 +122,7 @@ impl<S: Write> Entry<'_, S> {
     pub fn create_show(&mut self, id: ShowId, show: Show) -> Result<(), StoreError> {
         self.reindex_show(&[], &index_keys(id, &show))?;
         self.meta().shows.count += 1;
+        self.state.note_organiser_name(&show.details.organiser_name);
         if let Some(created) = show_event(EventType::ShowCreated, id, &show) {
             self.emit(created)?;
         }
@@ -151,6 +152,8 @@ impl<S: Write> Entry<'_, S> {
         let concerns_payouts = was != for_payouts(show);
         let (after, version, starts_ms) = (index_keys(id, show), show.version, show.details.starts_ms);
         let (updated, closes_ms) = (show_event(event_type, id, show), closes_ms(show));
+        let organiser_name = show.details.organiser_name.clone();
+        self.state.note_organiser_name(&organiser_name);
         self.follow_resale_end(id, closed_ms, closes_ms)?;
         self.reindex_show(&before, &after)?;
         self.move_section_words(id, was_ms, starts_ms)?;

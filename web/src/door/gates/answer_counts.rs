@@ -14,8 +14,7 @@ use crate::ui::markdown::without_links;
 use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
-/// Pages of 100 tickets.
-const PAGES_MAX: usize = 100;
+const TICKETS_MAX: usize = 10_000;
 const TICKED: &str = "Ticked";
 
 struct Tally {
@@ -60,13 +59,12 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     visit.signed_in()?;
     let (door, show) = (Door::read(&visit.api, &id).await?, visit.api.show(&id).await?);
     let route = door.route("guests");
-    let (mut guests, mut is_whole) = visit.api.rows::<DoorTicket>(&route, &[], PAGES_MAX).await?;
+    let mut is_cut = false;
+    let mut guests = visit.api.rows::<DoorTicket>(&route, &[], "", TICKETS_MAX).await?.noting(&mut is_cut);
     if show.has_add_ons() {
-        let (add_ons, are_all) = visit.api.rows::<DoorTicket>(&route, &[("addOns", "true")], PAGES_MAX).await?;
-        guests.extend(add_ons);
-        is_whole &= are_all;
+        guests.extend(visit.api.rows(&route, &[("addOns", "true")], "", TICKETS_MAX).await?.noting(&mut is_cut));
     }
     let counted = show.questions.iter().filter(|it| matches!(it.kind, KindName::Choice | KindName::Tick));
     let tallies = counted.map(|question| Tally::new(question, &guests)).collect();
-    ok(&CountsPage { chrome: Chrome::new(&visit, "sell"), show, tallies, is_whole })
+    ok(&CountsPage { chrome: Chrome::new(&visit, "sell"), show, tallies, is_whole: !is_cut })
 }

@@ -7,7 +7,7 @@ use futures_util::future::try_join_all;
 use http::Uri;
 use serde::Deserialize;
 
-use super::shows::{SHOWS_AT_ONCE, published, read_show};
+use super::shows::{DateChoice, SHOWS_AT_ONCE, published, read_show};
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
@@ -17,7 +17,7 @@ use crate::ui::when::MomentExt;
 use crate::ui::{back_office, money};
 
 const ROWS: &str = "50";
-/// A search ends once it has found this many orders, and no more dates are listed.
+/// A search ends once it has found this many orders.
 const FOUND_MAX: usize = 100;
 
 #[derive(Template)]
@@ -26,7 +26,7 @@ struct OrdersPage {
     chrome: Chrome,
     /// `None` on the pages for all shows. Without a search, they list the coming `dates`.
     show: Option<Show>,
-    dates: Vec<Show>,
+    dates: DateChoice,
     /// A search has not reached all orders.
     is_cut: bool,
     search: String,
@@ -37,8 +37,7 @@ struct OrdersPage {
 }
 
 impl OrdersPage {
-    fn of_dates(visit: &Visit, section: &'static str, mut dates: Vec<Show>) -> OrdersPage {
-        dates.truncate(FOUND_MAX);
+    fn of_dates(visit: &Visit, section: &'static str, dates: DateChoice) -> OrdersPage {
         let (show, is_cut, search, only_due, orders, next, notice) = Default::default();
         OrdersPage { chrome: Chrome::new(visit, section), show, dates, is_cut, search, only_due, orders, next, notice }
     }
@@ -122,7 +121,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         orders: response.json()?,
         next: response.next_cursor().map(|cursor| format!("/sell{path}{}", query(&[filter, ("cursor", &cursor)]))),
         notice: if at.done == "repaid" { "The repayment is recorded." } else { "" },
-        ..OrdersPage::of_dates(&visit, back_office::ORDERS, Vec::new())
+        ..OrdersPage::of_dates(&visit, back_office::ORDERS, DateChoice::default())
     };
     if !shown.search.is_empty() && !only_due && shown.next.is_none() {
         shown.search_all(&visit).await?;
@@ -134,15 +133,17 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 pub async fn of_all_shows(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let Query(at) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
     if at.q.trim().is_empty() {
-        return ok(&OrdersPage::of_dates(&visit, back_office::ORDERS, published(&visit, false).await?.0));
+        return ok(&OrdersPage::of_dates(&visit, back_office::ORDERS, DateChoice::read(&visit, &uri).await?));
     }
-    let mut shown =
-        OrdersPage { search: at.q.trim().into(), ..OrdersPage::of_dates(&visit, back_office::ORDERS, Vec::new()) };
+    let mut shown = OrdersPage {
+        search: at.q.trim().into(),
+        ..OrdersPage::of_dates(&visit, back_office::ORDERS, DateChoice::default())
+    };
     shown.search_all(&visit).await?;
     ok(&shown)
 }
 
 /// `GET /sell/box-office`
-pub async fn choose_date(visit: Visit) -> Result<Response, PageError> {
-    ok(&OrdersPage::of_dates(&visit, back_office::BOX_OFFICE, published(&visit, false).await?.0))
+pub async fn choose_date(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    ok(&OrdersPage::of_dates(&visit, back_office::BOX_OFFICE, DateChoice::read(&visit, &uri).await?))
 }

@@ -1,18 +1,20 @@
 //! The progress of a show's cancellation, moves and messages, and the sums of its refunds.
 
 use askama::Template;
-use axum::extract::Path;
+use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_model::jobs::{JobView, JobsView, KindView};
+use http::Uri;
+use serde::Deserialize;
 
 use super::shared::{home, is_own, managed};
+use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::{Order, Show};
 use crate::ui::visit::Visit;
 
-/// Pages of 100 orders in a list.
-const PAGES_MAX: usize = 10;
+const ORDERS_PER_PAGE: usize = 100;
 
 pub type Kind = KindView;
 
@@ -40,24 +42,40 @@ struct ProgressPage {
     unreached: Listed,
 }
 
-/// The first orders of a show that have a problem.
+/// A page of a show's orders that have a problem.
 #[derive(Default)]
 struct Listed {
     orders: Vec<Order>,
-    /// There may be more.
-    is_cut: bool,
+    next: Option<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Cursors {
+    failed: String,
+    unreached: String,
 }
 
 impl Listed {
-    async fn read(visit: &Visit, show: &Show, problem: &str) -> Result<Listed, PageError> {
+    /// The list's `name` is that of its cursor in the page's query, and of its anchor.
+    async fn read(
+        visit: &Visit,
+        show: &Show,
+        problem: &str,
+        (name, cursor): (&str, &str),
+    ) -> Result<Listed, PageError> {
         let path = format!("/api{}/orders", show.path());
-        let (orders, is_whole) = visit.api.rows(&path, &[("problem", problem)], PAGES_MAX).await?;
-        Ok(Listed { orders, is_cut: !is_whole })
+        let rows = visit.api.rows(&path, &[("problem", problem)], cursor, ORDERS_PER_PAGE).await?;
+        let mut next = None;
+        let orders =
+            rows.paged(&mut next, |cursor| format!("/sell{}/changes{}#{name}", show.path(), query(&[(name, cursor)])));
+        Ok(Listed { orders, next })
     }
 }
 
 /// `GET /sell/shows/{id}/changes`
-pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let Query(at) = Query::<Cursors>::try_from_uri(&uri).unwrap_or_default();
     let show = managed(&visit, &id).await?;
     let (progress, home) = (read(&visit, &show).await?, home(&visit, &show));
     let is_cancelled = show.is_cancelled();
@@ -67,10 +85,10 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     // Both lists read all orders, so they wait while a job runs, and the page reloads for its progress.
     if is_own(&visit, &show) && !progress.jobs.iter().any(Job::is_running) {
         if progress.has_failures() {
-            failed = Listed::read(&visit, &show, "refund_failed").await?;
+            failed = Listed::read(&visit, &show, "refund_failed", ("failed", &at.failed)).await?;
         }
         if progress.jobs.iter().any(|job| job.kind != Kind::Reminder) {
-            unreached = Listed::read(&visit, &show, "no_email").await?;
+            unreached = Listed::read(&visit, &show, "no_email", ("unreached", &at.unreached)).await?;
         }
     }
     let chrome = Chrome::new(&visit, "sell");

@@ -5,17 +5,19 @@
 //! next one, which the script sends by itself.
 
 use askama::Template;
-use axum::extract::{Path, State};
+use axum::extract::{Path, Query, State};
 use axum::response::Response;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use holdfast_intake::file::ENCODINGS;
 use holdfast_intake::plan::Segment;
 use holdfast_model::plans::{CategorySeats, Progress};
-use http::StatusCode;
+use http::{StatusCode, Uri};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::off_thread;
+use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::seller::selling::show::own;
 use crate::shop::shows::map_preview::MapPreview;
@@ -30,8 +32,8 @@ use crate::ui::visit::{Visit, go};
 const FORM_BYTES_MAX: usize = 7 << 20;
 /// Rows that the preview lists.
 const ROWS_SHOWN: usize = 500;
-/// Pages of 100 shows from which a plan can be copied.
-const SHOW_PAGES_MAX: usize = 10;
+/// Shows on one page of those whose plan can be copied.
+const OTHERS_PER_PAGE: usize = 20;
 /// The field with the checked plan, in base64. A form with this field or `copy` adds seats.
 const CHECKED: &str = "checked";
 /// The columns whose headers the organiser can name.
@@ -60,14 +62,47 @@ type PlanForm = Form<FORM_BYTES_MAX>;
 
 type Category = CategorySeats;
 
+/// A page of the organiser's other shows, the latest first.
+#[derive(Default)]
+struct OtherShows {
+    shows: Vec<Show>,
+    search: String,
+    next: Option<String>,
+    /// These may not be all, so the page offers a search.
+    is_part: bool,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct OthersQuery {
+    q: String,
+    cursor: String,
+    step: String,
+}
+
+impl OtherShows {
+    async fn read(visit: &Visit, show: &Show, uri: &Uri) -> Result<OtherShows, PageError> {
+        let Query(at) = Query::<OthersQuery>::try_from_uri(uri).unwrap_or_default();
+        let asked = [("seller", "me"), ("latestFirst", "true"), ("q", at.q.as_str())];
+        let link = |cursor: &str| {
+            format!("/sell{}/plan{}#copy", show.path(), query(&[("q", &at.q), ("cursor", cursor), ("step", &at.step)]))
+        };
+        let mut next = None;
+        let rows = visit.api.rows::<Show>("/api/shows", &asked, &at.cursor, OTHERS_PER_PAGE).await?;
+        let mut shows = rows.paged(&mut next, link);
+        shows.retain(|other| other.id != show.id && other.is_organised());
+        let is_part = next.is_some() || !at.q.is_empty() || !at.cursor.is_empty();
+        Ok(OtherShows { shows, search: at.q, next, is_part })
+    }
+}
+
 #[derive(Template)]
 #[template(path = "import_plan.html")]
 struct PlanPage {
     chrome: Chrome,
     show: Show,
     form: PlanForm,
-    /// The organiser's other shows.
-    others: Vec<Show>,
+    others: OtherShows,
     faults: Vec<String>,
     preview: Option<Progress>,
     map: Option<MapPreview>,
@@ -80,12 +115,12 @@ struct PlanPage {
 impl PlanPage {
     /// Returns whether the import is a step of "Create an event".
     fn is_step(&self) -> bool {
-        self.form.get("step") == "next" || self.chrome.visit.path.ends_with("?step=next")
+        self.form.get("step") == "next" || self.chrome.visit.path.split(['?', '&']).any(|pair| pair == "step=next")
     }
 
     async fn new(visit: &Visit, id: &str, form: PlanForm) -> Result<PlanPage, PageError> {
         let show = own(visit, id).await?;
-        let (chrome, others, faults) = (Chrome::new(visit, "sell"), Vec::new(), Vec::new());
+        let (chrome, others, faults) = (Chrome::new(visit, "sell"), OtherShows::default(), Vec::new());
         Ok(PlanPage { chrome, show, form, others, faults, preview: None, map: None, progress: None, confirmed: None })
     }
 
@@ -121,10 +156,9 @@ impl PlanPage {
 }
 
 /// `GET /sell/shows/{id}/plan`
-pub async fn ask(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+pub async fn ask(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let mut shown = PlanPage::new(&visit, &id, PlanForm::default()).await?;
-    let (shows, _) = visit.api.rows::<Show>("/api/shows", &[("seller", "me")], SHOW_PAGES_MAX).await?;
-    shown.others = shows.into_iter().filter(|show| show.id != shown.show.id && show.organiser_id.is_some()).collect();
+    shown.others = OtherShows::read(&visit, &shown.show, &uri).await?;
     ok(&shown)
 }
 

@@ -15,8 +15,25 @@ use crate::ui::views::Show;
 use crate::ui::when::MomentExt;
 
 /// The fields beside which errors are shown.
-pub const FIELDS: [&str; 10] =
+const FIELDS: [&str; 10] =
     ["name", "off", "unit", "codes", "generate", "limit", "until", "ended", "production", "categories"];
+
+/// Returns the errors of a form that are beside no field.
+pub fn alerts<'a>(form_state: &'a FormState, id: &str) -> Vec<&'a str> {
+    let fields = FIELDS.map(|name| format!("{name}{id}"));
+    form_state.errors_beside(&fields.each_ref().map(String::as_str))
+}
+
+/// Returns the names of a show's categories, and the further ones that a discount has `listed`.
+pub fn category_names<'a>(show: &'a Show, listed: &'a [String]) -> Vec<&'a str> {
+    let mut names: Vec<&str> = show.categories().iter().map(|category| &*category.name).collect();
+    for name in listed {
+        if !names.contains(&name.as_str()) {
+            names.push(name);
+        }
+    }
+    names
+}
 
 /// Returns the values with which the form of a saved discount begins.
 pub fn of_saved(discount: &DiscountView, show: &Show) -> FormState {
@@ -116,7 +133,7 @@ impl<'a> DiscountForm<'a> {
 
     /// Returns the question about an amount that is above the price of a category to which it applies.
     fn above_price(self, show: &Show) -> Option<(String, String)> {
-        let currency = Some(show.currency).filter(|_| self.get("unit") == "amount")?;
+        let currency = (self.get("unit") == "amount").then_some(show.currency)?;
         let off = price_in(self.form, &self.field("off"), currency).ok()?;
         let names: Vec<String> = self.categories().into_iter().map(normalised).collect();
         let category = show.categories().iter().find(|category| {

@@ -45,7 +45,7 @@ impl EditPage {
     ) -> Result<EditPage, PageError> {
         let all_dates = AllDates::read(visit, &show, sent).await?;
         // The other dates of a draft may be on sale.
-        let asks_about_name = !show.is_draft() || (all_dates.others > 0 && !all_dates.is_ticked);
+        let asks_about_name = !show.is_draft() || (all_dates.has_others() && !all_dates.is_ticked);
         let (chrome, alert) = (Chrome::new(visit, "sell"), String::new());
         let bank_account = bank_terms::prefill(visit, &mut form_state, false).await;
         let is_step = show.is_draft() && form_state.is("step", "next");

@@ -24,8 +24,6 @@ use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Seat, ShowList, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
-/// Pages of 100 of a show's tickets that are read, for each status.
-const PAGES_MAX: usize = 1_000;
 /// Tickets on one page, which change together.
 const TICKETS_MAX: usize = 500;
 /// Tickets that change at the same time.
@@ -146,7 +144,7 @@ impl Address {
         for show in shows.iter().filter(|show| !show.is_organised()) {
             let path = format!("/api/shows/{}/tickets", show.id);
             for status in ["available", "locked", "sold", "withdrawn"] {
-                tickets.extend(api.rows(&path, &[("seller", "me"), ("status", status)], PAGES_MAX).await?.0);
+                tickets.extend(api.all_rows::<Ticket>(&path, &[("seller", "me"), ("status", status)]).await?);
             }
         }
         tickets.sort_by(|one, other| one.id.cmp(&other.id));

@@ -17,6 +17,7 @@ use super::kept_seats;
 use super::show::own;
 use crate::client::api::Api;
 use crate::client::error::PageError;
+use crate::client::rows::WHOLE_ROWS_MAX;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::views::{Show, Ticket};
@@ -27,10 +28,6 @@ const SEATS_MAX: usize = 1_000;
 const AT_ONCE: usize = 16;
 /// The most seats that one form changes on all dates together.
 const SEATS_OF_DATES_MAX: usize = 10_000;
-/// Pages of 100 segments of one section that are read. A show has no more seats than that.
-const SEGMENT_PAGES_MAX: usize = 2_000;
-/// Pages of 100 kept seats that are listed.
-const KEPT_PAGES_MAX: usize = 50;
 
 #[derive(Deserialize)]
 struct Segment {
@@ -54,7 +51,6 @@ struct KeptPage {
     show: Show,
     /// Each row with its kept seats.
     rows: Vec<(String, String)>,
-    is_whole: bool,
     form_state: FormState,
     notice: String,
     all_dates: AllDates,
@@ -65,7 +61,7 @@ impl KeptPage {
         let show = own(visit, id).await?;
         let (all_dates, form_state) =
             (AllDates::read(visit, &show, sent).await?, sent.map(Form::form_state).unwrap_or_default());
-        let (kept, is_whole) = kept_seats::read::<Ticket>(visit, &show, KEPT_PAGES_MAX).await?;
+        let kept = kept_seats::read::<Ticket>(visit, &show, WHOLE_ROWS_MAX).await?.whole()?;
         let place = |ticket: &Ticket| {
             let row = seat_label(ticket.seat.section.as_deref(), ticket.seat.row.as_deref(), None);
             if ticket.is_sold() { format!("{row} (sold)") } else { row }
@@ -75,7 +71,7 @@ impl KeptPage {
             (!seats.is_empty()).then(|| (place(&row[0]), seats.join(", ")))
         };
         let rows = kept.chunk_by(|one, other| place(one) == place(other)).filter_map(row).collect();
-        Ok(KeptPage { chrome: Chrome::new(visit, "sell"), show, rows, is_whole, form_state, notice, all_dates })
+        Ok(KeptPage { chrome: Chrome::new(visit, "sell"), show, rows, form_state, notice, all_dates })
     }
 }
 
@@ -100,7 +96,7 @@ async fn named(api: &Api, show: &Show, form: &Form) -> Result<Vec<PlanSeat>, Pag
     let (rows, numbers) =
         (labels(form, "rows", seats::rows)?, labels(form, "seats", |text| seats::labels(text, None))?);
     let (path, section) = (format!("/api{}/seats", show.path()), form.raw("section"));
-    let (all, _) = api.rows::<Segment>(&path, &[("section", section)], SEGMENT_PAGES_MAX).await?;
+    let all = api.all_rows::<Segment>(&path, &[("section", section)]).await?;
     let is_in = |labels: &BTreeSet<String>, label: &str| labels.is_empty() || labels.contains(&normalised(label));
     let segments = all.into_iter().filter(|it| it.section == section && is_in(&rows, &it.row));
     let found: Vec<PlanSeat> = segments.flat_map(|it| it.seats).filter(|it| is_in(&numbers, &it.label)).collect();

@@ -6,9 +6,10 @@ use crate::shop::listing_link::form_for;
 use crate::ui::views::{Seat, ShowList, Ticket};
 use crate::ui::visit::Visit;
 
-/// Events that are offered before a search, and for one.
+/// Events that are offered before a search.
 const NEXT_MAX: usize = 5;
-const FOUND_MAX: usize = 20;
+/// Events that are read. A search offers all of them.
+const READ_MAX: &str = "20";
 
 pub struct KnownEvent {
     pub name: String,
@@ -39,11 +40,11 @@ pub struct KnownEvents {
 impl KnownEvents {
     /// Returns the events that match a search, or without one the next for which anybody can list tickets.
     pub async fn read(visit: &Visit, search: &str) -> Result<KnownEvents, PageError> {
-        let list = ShowList::read(&visit.public_api(), &[("q", search), ("limit", "100")]).await?;
+        let list = ShowList::read(&visit.public_api(), &[("q", search), ("limit", READ_MAX)]).await?;
         let shows = list.shows.iter().filter(|show| !search.is_empty() || !show.is_organised());
         let mut events: Vec<KnownEvent> =
             shows.map(|it| KnownEvent::of(&it.as_seat(), it.currency.code(), !it.is_organised())).collect();
-        let shown = if search.is_empty() { NEXT_MAX } else { FOUND_MAX };
+        let shown = if search.is_empty() { NEXT_MAX } else { events.len() };
         let has_more = list.next.is_some() || events.len() > shown;
         events.truncate(shown);
         Ok(KnownEvents { search: search.to_string(), events, has_more })

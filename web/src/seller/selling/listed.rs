@@ -1,11 +1,8 @@
 //! The events that a seller organises or has tickets in. The dates of a production are one event.
 
-use std::collections::BTreeSet;
-
 use axum::extract::Query;
 use futures_util::future::try_join_all;
 use holdfast_intake::moment;
-use holdfast_ledger::identity::normalised;
 use holdfast_ledger::show_times::CURRENT_MS;
 use http::Uri;
 use serde::Deserialize;
@@ -20,30 +17,77 @@ use crate::ui::when::MomentExt;
 const EVENTS_PER_PAGE: usize = 50;
 /// How far back the start of a current show is looked for.
 const LONGEST_MS: u64 = 400 * 24 * 3_600_000;
-/// Pages of 100 shows.
-const PAGES_MAX: usize = 20;
+/// The most dates that a page passes over for its events.
+const DATES_MAX: usize = 2_000;
+const API: &str = "/api/shows";
 
-pub fn is_past(visit: &Visit, show: &Show) -> bool {
+fn is_past(visit: &Visit, show: &Show) -> bool {
     show.ends_at.unwrap_or(show.starts_at).ms().is_some_and(|ms| ms + CURRENT_MS < visit.now_ms())
 }
 
-/// Returns the seller's current shows by their start, then the past ones if wanted, and whether those are all.
-pub async fn own_shows(visit: &Visit, with_past: bool) -> Result<(Vec<Show>, bool), PageError> {
-    let [from, ends_from] =
-        [LONGEST_MS, CURRENT_MS].map(|ms| moment::rfc3339(visit.now_ms().saturating_sub(ms)).unwrap_or_default());
-    let asked = [("seller", "me"), ("from", &from), ("endsFrom", &ends_from)];
-    let (mut shows, is_whole) = visit.api.rows::<Show>("/api/shows", &asked, PAGES_MAX).await?;
-    if !with_past {
-        return Ok((shows, is_whole));
+/// The API's filters for a seller's shows.
+pub struct Periods {
+    now: String,
+    from: String,
+    ends_from: String,
+}
+
+impl Periods {
+    pub fn of(visit: &Visit) -> Periods {
+        let ago = |ms: u64| moment::rfc3339(visit.now_ms().saturating_sub(ms)).unwrap_or_default();
+        Periods { now: ago(0), from: ago(LONGEST_MS), ends_from: ago(CURRENT_MS) }
     }
-    let (all, is_whole) = visit.api.rows::<Show>("/api/shows", &asked[..2], PAGES_MAX).await?;
-    let current: BTreeSet<_> = shows.iter().map(|show| show.id).collect();
-    shows.extend(all.into_iter().rev().filter(|show| !current.contains(&show.id)));
-    Ok((shows, is_whole))
+
+    /// Asks for the shows that are not past, the soonest first.
+    pub fn current(&self) -> [(&str, &str); 3] {
+        [("seller", "me"), ("from", &self.from), ("endsFrom", &self.ends_from)]
+    }
+
+    /// Asks for the shows that have begun, the latest first.
+    pub fn begun(&self) -> [(&str, &str); 3] {
+        [("seller", "me"), ("to", &self.now), ("latestFirst", "true")]
+    }
+}
+
+/// Returns the dates of the events that begin at `cursor`, and the cursor of the following events.
+async fn events(
+    visit: &Visit,
+    filter: &[(&str, &str)],
+    cursor: &str,
+) -> Result<(Vec<Vec<Show>>, Option<String>), PageError> {
+    let (mut events, mut next) = (Vec::<Vec<Show>>::new(), Some(cursor.to_string()));
+    for _ in 0..DATES_MAX / EVENTS_PER_PAGE {
+        let Some(at) = next.take_if(|_| events.len() < EVENTS_PER_PAGE) else { break };
+        let shows = visit.api.rows::<Show>(API, filter, &at, EVENTS_PER_PAGE).await?.paged(&mut next, str::to_string);
+        let is_short = shows.len() < EVENTS_PER_PAGE;
+        for show in shows {
+            let is_its_event =
+                |dates: &&mut Vec<Show>| show.production_id.is_some() && dates[0].production_id == show.production_id;
+            match events.iter_mut().find(is_its_event) {
+                Some(dates) => dates.push(show),
+                None => events.push(vec![show]),
+            }
+        }
+        if is_short {
+            break;
+        }
+    }
+    if cursor.is_empty() && next.is_none() {
+        return Ok((events, None));
+    }
+    let completed = try_join_all(events.into_iter().map(|dates| completed(visit, filter, dates))).await?;
+    Ok((completed.into_iter().flatten().collect(), next))
+}
+
+/// Adds an event's dates that are beyond the page. `None` if an earlier page has the event.
+async fn completed(visit: &Visit, filter: &[(&str, &str)], dates: Vec<Show>) -> Result<Option<Vec<Show>>, PageError> {
+    let Some(production) = dates[0].production_id.map(|id| id.to_string()) else { return Ok(Some(dates)) };
+    let all: Vec<Show> = visit.api.all_rows(API, &[filter, &[("productionId", production.as_str())]].concat()).await?;
+    Ok(Some(all).filter(|all| all.first().is_some_and(|first| dates.iter().any(|date| date.id == first.id))))
 }
 
 pub struct ListedEvent {
-    /// That of its next date.
+    /// That of its next date, or of its first if all are past.
     pub card: Card,
     /// How many of its dates are not cancelled.
     pub dates: usize,
@@ -57,7 +101,9 @@ pub struct ListedEvent {
 impl ListedEvent {
     async fn read(visit: &Visit, dates: &[Show]) -> Result<ListedEvent, PageError> {
         let takings = stats::takings(visit, dates).await?;
-        let first = dates.iter().find(|date| !date.is_cancelled()).unwrap_or(&dates[0]);
+        let standing = || dates.iter().filter(|date| !date.is_cancelled());
+        let next = standing().filter(|date| !is_past(visit, date)).min_by_key(|date| date.starts_at.ms());
+        let first = next.or(standing().min_by_key(|date| date.starts_at.ms())).unwrap_or(&dates[0]);
         let page = match dates.len() {
             _ if !first.is_organised() => "/tickets",
             1 => "",
@@ -78,7 +124,8 @@ impl ListedEvent {
 #[serde(default)]
 struct Position {
     q: String,
-    skip: usize,
+    /// The cursor of the events. `cursor` is that of the tickets below them.
+    after: String,
     past: bool,
 }
 
@@ -90,40 +137,31 @@ pub struct Listed {
     /// This is not the first page of the current events.
     pub is_further: bool,
     pub has_past: bool,
-    /// The seller has more than was read.
-    pub is_cut: bool,
+    /// Later pages have earlier events.
+    pub is_latest_first: bool,
 }
 
 impl Listed {
     pub async fn read(visit: &Visit, uri: &Uri) -> Result<Listed, PageError> {
         let Query(at) = Query::<Position>::try_from_uri(uri).unwrap_or_default();
         let first = ShowList::read(&visit.api, &[("seller", "me"), ("limit", "1")]).await?;
-        let with_past = at.past || !at.q.is_empty();
-        let ((shows, is_whole), mut events) = (own_shows(visit, with_past).await?, Vec::<Vec<Show>>::new());
-        for show in shows {
-            match events
-                .iter_mut()
-                .find(|dates| show.production_id.is_some() && dates[0].production_id == show.production_id)
-            {
-                Some(dates) => dates.push(show),
-                None => events.push(vec![show]),
-            }
-        }
-        let fits = |show: &Show| {
-            at.q.split_whitespace()
-                .all(|word| normalised(&format!("{} {}", show.name, show.place())).contains(&normalised(word)))
+        let (periods, is_latest_first) = (Periods::of(visit), at.past || !at.q.is_empty());
+        let filter = match at.q.as_str() {
+            "" if at.past => periods.begun(),
+            "" => periods.current(),
+            words => [("seller", "me"), ("q", words), ("latestFirst", "true")],
         };
-        events.retain(|dates| dates.iter().any(fits));
-        let (skip, past) = (at.skip.saturating_add(EVENTS_PER_PAGE), if at.past { "true" } else { "" });
-        let next =
-            || visit.named(&format!("/sell{}", query(&[("q", &at.q), ("past", past), ("skip", &skip.to_string())])));
+        let (events, next) = events(visit, &filter, &at.after).await?;
+        let past = if at.past { "true" } else { "" };
+        let link = |cursor: String| {
+            visit.named(&format!("/sell{}", query(&[("q", &at.q), ("past", past), ("after", &cursor)])))
+        };
         Ok(Listed {
-            shows: try_join_all(events.iter().take(skip).skip(at.skip).map(|dates| ListedEvent::read(visit, dates)))
-                .await?,
-            next: (skip < events.len()).then(next),
-            is_further: with_past || at.skip > 0,
-            has_past: !with_past && first.shows.first().is_some_and(|show| is_past(visit, show)),
-            is_cut: !is_whole,
+            shows: try_join_all(events.iter().map(|dates| ListedEvent::read(visit, dates))).await?,
+            next: next.map(link),
+            is_further: is_latest_first || !at.after.is_empty(),
+            has_past: !is_latest_first && first.shows.first().is_some_and(|show| is_past(visit, show)),
+            is_latest_first,
             search: at.q,
         })
     }

@@ -10,6 +10,7 @@ mod days;
 mod deadline;
 mod default_names;
 pub mod details;
+mod discount;
 mod discount_form;
 mod discounts;
 mod edit_show;
@@ -140,13 +141,16 @@ impl FormResult {
 pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let cursor = cursor_of(&uri);
-    let asked = [("seller", "me"), ("show", "none"), ("limit", ROWS), ("cursor", &cursor)];
-    let response = read_or_stale(&visit.api, "/api/tickets", &asked).await?;
-    let next = response.next_cursor().map(|cursor| visit.named(&format!("/sell{}", query(&[("cursor", &cursor)]))));
-    let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.label()).unwrap_or_default();
-    let (tickets, further): (Vec<Ticket>, bool) = (response.json()?, !cursor.is_empty());
+    let further = !cursor.is_empty();
     let listed = if further { Listed::default() } else { Listed::read(&visit, &uri).await? };
-    let tickets = if listed.is_further { Vec::new() } else { tickets };
+    let (mut tickets, mut next) = (Vec::new(), None);
+    if !listed.is_further {
+        let asked = [("seller", "me"), ("show", "none"), ("limit", ROWS), ("cursor", &cursor)];
+        let response = read_or_stale(&visit.api, "/api/tickets", &asked).await?;
+        next = response.next_cursor().map(|cursor| visit.named(&format!("/sell{}", query(&[("cursor", &cursor)]))));
+        tickets = response.json()?;
+    }
+    let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.label()).unwrap_or_default();
     let chrome = Chrome::new(&visit, "sell");
     let tasks = Tasks::read(&visit).await;
     ok(&ListingsPage { chrome, tickets, listed, next, further, tasks, notice, key: fresh_key() })

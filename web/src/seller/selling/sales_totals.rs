@@ -14,8 +14,8 @@ use crate::ui::when::{Moment, MomentExt};
 /// Events in the list of totals. The file has all.
 const EVENTS_MAX: usize = 50;
 const MONTHS_MAX: usize = 24;
-/// Pages of 100 days, each day in each currency.
-const DAY_PAGES_MAX: usize = 50;
+/// The days that are read, each in each currency.
+const DAYS_MAX: usize = 1_000;
 
 /// The sum of several sales of one currency. A month's numbers are negative if it has more refunds than sales.
 pub(super) struct Total {
@@ -89,30 +89,29 @@ pub(super) struct Totals {
     pub months: Vec<Total>,
     /// More events than these have sales.
     pub lacks_events: bool,
+    /// Earlier months than these have sales.
+    pub lacks_months: bool,
 }
 
 impl Totals {
-    fn new(all: Vec<Total>, mut events: Vec<Total>, mut months: Vec<Total>) -> Totals {
-        let lacks_events = events.len() > EVENTS_MAX;
-        events.truncate(EVENTS_MAX);
-        months.truncate(MONTHS_MAX);
-        Totals { all, events, months, lacks_events }
-    }
-
     /// Reads the ledger's counters.
     pub async fn read(api: &Api) -> Result<Totals, PageError> {
         let all: Vec<Row> = api.get("/api/sales/totals").uncounted().json().await?;
-        let (events, _) = api.rows::<Row>("/api/sales/shows", &[], 1).await?;
-        let (days, is_whole) = api.rows::<Row>("/api/sales/days", &[], DAY_PAGES_MAX).await?;
+        let (mut lacks_events, mut lacks_days) = (false, false);
+        let events = api.rows::<Row>("/api/sales/shows", &[], "", EVENTS_MAX).await?.noting(&mut lacks_events);
+        let days = api.rows::<Row>("/api/sales/days", &[], "", DAYS_MAX).await?.noting(&mut lacks_days);
         let [all, events] = [all, events].map(|rows| rows.into_iter().map(Total::from).collect());
-        Ok(Totals::new(all, events, months(days, is_whole)))
+        let mut months = months(days, lacks_days);
+        let lacks_months = lacks_days || months.len() > MONTHS_MAX;
+        months.truncate(MONTHS_MAX);
+        Ok(Totals { all, events, months, lacks_events, lacks_months })
     }
 }
 
 /// Adds up days, which come newest first. If earlier ones are missing, the oldest month is incomplete and left out.
-fn months(days: Vec<Row>, is_whole: bool) -> Vec<Total> {
+fn months(days: Vec<Row>, is_cut: bool) -> Vec<Total> {
     let month_of = |day: &Row| day.from.as_ref().and_then(|from| from.iso().get(..7)).unwrap_or_default().to_string();
-    let incomplete = days.last().filter(|_| !is_whole).map(month_of);
+    let incomplete = days.last().filter(|_| is_cut).map(month_of);
     let mut months: BTreeMap<(String, String), Total> = BTreeMap::new();
     for day in days.into_iter().filter(|day| Some(month_of(day)) != incomplete) {
         let (key, day) = ((month_of(&day), day.currency.clone()), Total::from(day));

@@ -11,7 +11,7 @@ use holdfast_model::organisers::ProfileView;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};
 
-use super::all_dates::{self, AllDates, other_dates};
+use super::all_dates::{self, AllDates, next_dates, other_dates};
 use super::kept_seats;
 use super::stats::SalesStats;
 use crate::client::api::{ApiResponse, encoded};
@@ -25,8 +25,8 @@ use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 
-/// Pages of 100 kept seats that are counted.
-const KEPT_PAGES_MAX: usize = 10;
+/// Kept seats that are counted.
+const KEPT_MAX: usize = 1_000;
 /// The most dates that are named as having kept their own values. The URL has their ids.
 const KEPT_DATES_MAX: usize = 100;
 /// Begins what was done, if a change of all dates has changed the start of one.
@@ -37,8 +37,10 @@ const OWN_START: &str = "start-";
 struct ShowPage {
     chrome: Chrome,
     show: Show,
-    /// The other dates of its production.
+    /// The other dates of its production. A draft has all, since they are published together.
     dates: Vec<Show>,
+    /// It has more, so these are only the next ones.
+    has_more_dates: bool,
     all_dates: AllDates,
     stats: SalesStats,
     earlier: Vec<EarlierImport>,
@@ -70,11 +72,8 @@ fn is_over(visit: &Visit, date: &Show) -> bool {
 }
 
 async fn count_kept(visit: &Visit, show: &Show) -> String {
-    match kept_seats::read::<serde::de::IgnoredAny>(visit, show, KEPT_PAGES_MAX).await {
-        Ok((seats, true)) if !seats.is_empty() => seats.len().to_string(),
-        Ok((seats, false)) => format!("more than {}", seats.len()),
-        _ => String::new(),
-    }
+    let seats = kept_seats::read::<serde::de::IgnoredAny>(visit, show, KEPT_MAX).await;
+    seats.map(|seats| seats.counted()).unwrap_or_default()
 }
 
 async fn receipts_lack(visit: &Visit, show: &Show) -> Option<&'static str> {
@@ -92,7 +91,14 @@ async fn receipts_lack(visit: &Visit, show: &Show) -> Option<&'static str> {
 impl ShowPage {
     async fn read(visit: &Visit, id: &str, notice: &'static str, alert: String) -> Result<ShowPage, PageError> {
         let show = own(visit, id).await?;
-        let dates = other_dates(visit, &show, 0).await?;
+        let mut has_more_dates = false;
+        let mut dates = match show.is_draft() {
+            true => other_dates(visit, &show, 0).await?,
+            false => next_dates(visit, &show, 0).await?.noting(&mut has_more_dates),
+        };
+        if has_more_dates {
+            dates = next_dates(visit, &show, visit.now_ms()).await?.noting(&mut has_more_dates);
+        }
         let all_dates = AllDates::read(visit, &show, None).await?;
         let stats = SalesStats::read(visit, std::slice::from_ref(&show)).await?;
         let kept = count_kept(visit, &show).await;
@@ -111,6 +117,7 @@ impl ShowPage {
             chrome: Chrome::new(visit, "sell"),
             show,
             dates,
+            has_more_dates,
             all_dates,
             stats,
             kept,
@@ -245,11 +252,15 @@ pub async fn overview(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<
         Some("done=published") => "The event is published.",
         _ => "",
     };
-    let kept_dates = done.trim_start_matches(OWN_START).strip_prefix("kept-").unwrap_or_default().into();
-    match ShowPage::read(&visit, &id, notice, String::new()).await {
-        Err(error) if error.code() == "forbidden" => super::production::show(visit, Path(id)).await,
-        shown => ok(&ShowPage { kept_dates, is_review: uri.query() == Some("step=review"), ..shown? }),
+    let kept_dates: String = done.trim_start_matches(OWN_START).strip_prefix("kept-").unwrap_or_default().into();
+    let mut shown = match ShowPage::read(&visit, &id, notice, String::new()).await {
+        Err(error) if error.code() == "forbidden" => return super::production::show(visit, Path(id)).await,
+        shown => shown?,
+    };
+    if shown.has_more_dates && !kept_dates.is_empty() {
+        (shown.dates, shown.has_more_dates) = (other_dates(&visit, &shown.show, 0).await?, false);
     }
+    ok(&ShowPage { kept_dates, is_review: uri.query() == Some("step=review"), ..shown })
 }
 
 /// Responds with the organiser's page of a show, and the reason why something was not done.

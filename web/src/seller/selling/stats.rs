@@ -13,8 +13,9 @@ use crate::ui::views::{Counts, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
-/// Pages of 100 hours with sales, for all dates of a chart together. Each date gets at least one.
-const HOUR_PAGES_MAX: usize = 200;
+/// Hours with sales, for all dates of a chart together, and at least for each.
+const HOURS_MAX: usize = 20_000;
+const HOURS_OF_DATE_MIN: usize = 100;
 
 /// Returns the totals of each date. They are empty for staff who may not read them.
 pub async fn takings(visit: &Visit, dates: &[Show]) -> Result<Vec<Vec<TakingsView>>, PageError> {
@@ -73,11 +74,9 @@ impl SalesStats {
         let (totals, mut hours, mut is_cut) = (takings(visit, dates).await?, Vec::<TakingsView>::new(), false);
         for (date, totals) in dates.iter().zip(&totals) {
             if !totals.is_empty() && date.currency == dates[0].currency {
-                let (path, pages) =
-                    (format!("/api{}/takings/hours", date.path()), HOUR_PAGES_MAX.div_ceil(dates.len()));
-                let (rows, is_whole) = visit.api.rows(&path, &[], pages).await?;
-                hours.extend::<Vec<TakingsView>>(rows);
-                is_cut |= !is_whole;
+                let path = format!("/api{}/takings/hours", date.path());
+                let limit = (HOURS_MAX / dates.len()).max(HOURS_OF_DATE_MIN);
+                hours.extend(visit.api.rows::<TakingsView>(&path, &[], "", limit).await?.noting(&mut is_cut));
             }
         }
         hours.sort_by_cached_key(|hour| hour.from.and_then(|from| from.ms()));

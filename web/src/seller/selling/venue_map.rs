@@ -15,7 +15,6 @@ use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::seller::import::off_thread;
 use crate::shop::shows::plan::Segment;
-use crate::shop::shows::plan_cache::SECTION_PAGES_MAX;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
 use crate::ui::refusal_message::refusal_message;
@@ -110,7 +109,7 @@ async fn apply(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response
 async fn positions(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
     let path = format!("/api{}/seats", show.path());
-    let (segments, _) = visit.api.rows::<Segment>(&path, &[], SECTION_PAGES_MAX as usize).await?;
+    let segments = visit.api.all_rows::<Segment>(&path, &[]).await?;
     let file = off_thread(&visit.pages, &visit, move || file_of(&show, &segments)).await?;
     let headers = [
         (header::CONTENT_TYPE, "text/csv; charset=utf-8"),

@@ -90,7 +90,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 }
 
 /// Responds with dates of a show that a search has found. `next` is the path of the later ones.
-pub fn found(visit: &Visit, show: &Show, dates: &[&Show], next: Option<String>) -> Result<Response, PageError> {
+pub fn found(visit: &Visit, show: &Show, dates: &[Arc<Show>], next: Option<String>) -> Result<Response, PageError> {
     let card = Card { dates: dates.iter().map(|date| Card::of(date)).collect(), ..Card::of(show) };
     ok(&AllDatesPage { chrome: Chrome::new(visit, "home"), card, next, is_filtered: true })
 }

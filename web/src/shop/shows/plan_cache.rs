@@ -16,7 +16,7 @@ use crate::ui::cache::{Cached, KeyedCache};
 pub const WHOLE_SEATS_MAX: u64 = 1_000;
 /// Pages of 100 segments in a whole plan, and in a section: as many as if each had one seat.
 const WHOLE_PAGES_MAX: u64 = WHOLE_SEATS_MAX / 100;
-pub const SECTION_PAGES_MAX: u64 = holdfast_ledger::limits::SEATS_PER_SHOW_MAX as u64 / 100;
+const SECTION_PAGES_MAX: u64 = holdfast_ledger::limits::SEATS_PER_SHOW_MAX as u64 / 100;
 /// Plans in the cache, and overviews.
 const ENTRIES_MAX: usize = 1_024;
 
@@ -87,7 +87,7 @@ pub async fn read_plan(api: &Api, show: ShowId, section: Option<&str>) -> Result
 
 pub async fn read_sections(api: &Api, show: ShowId) -> Result<Vec<SectionStock>, PageError> {
     let path = format!("/api/shows/{show}/sections");
-    Ok(api.rows(&path, &[], SECTION_PAGES_MAX as usize).await?.0)
+    api.all_rows(&path, &[]).await
 }
 
 pub async fn read_venue(api: &Api, show: ShowId) -> Result<MapView, PageError> {

@@ -12,8 +12,6 @@ use crate::ui::steps;
 use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
 
-/// Pages of 100 kept seats of the show that are read.
-const KEPT_PAGES_MAX: usize = 50;
 /// The parameter and the field that say that staff choose on the map.
 const ON_MAP: &str = "seats";
 
@@ -22,8 +20,6 @@ pub struct StaffSeats {
     kept: BTreeSet<String>,
     /// The tickets of the order that is exchanged.
     own: Vec<String>,
-    /// More seats are kept back than were read.
-    is_cut: bool,
     /// The [amounts](steps::amounts) of each category's next tickets.
     amounts: BTreeMap<String, String>,
 }
@@ -31,9 +27,9 @@ pub struct StaffSeats {
 impl StaffSeats {
     pub async fn read(visit: &Visit, show: &Show, own: Vec<String>) -> Result<StaffSeats, PageError> {
         let path = format!("/api{}/tickets", show.path());
-        let (kept, is_whole) = visit.api.rows::<Ticket>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await?;
+        let kept = visit.api.all_rows::<Ticket>(&path, &[("status", "withdrawn")]).await?;
         let amounts = show.categories().iter().map(|it| (it.id.to_string(), steps::amounts(show, it))).collect();
-        Ok(StaffSeats { kept: kept.into_iter().map(|ticket| ticket.id).collect(), own, is_cut: !is_whole, amounts })
+        Ok(StaffSeats { kept: kept.into_iter().map(|ticket| ticket.id).collect(), own, amounts })
     }
 
     /// Returns why staff can tick a seat that is not free.
@@ -46,8 +42,7 @@ impl StaffSeats {
     }
 
     pub fn hint(&self) -> String {
-        let cut = if self.is_cut { " Some of those are drawn as taken, because there are too many." } else { "" };
-        format!("A hollow seat is not on sale to buyers, and you can choose it.{cut}")
+        "A hollow seat is not on sale to buyers, and you can choose it.".into()
     }
 
     pub fn amounts(&self, category: &str) -> &str {

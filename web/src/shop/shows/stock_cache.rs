@@ -12,8 +12,8 @@ use crate::ui::visit::Visit;
 
 /// The most free tickets that are not cached: one response of the API.
 const UNCACHED_MAX: u64 = 100;
-/// Pages of 100 tickets that a stock has at most, the cheapest first.
-const PAGES_MAX: usize = 1_000;
+/// Tickets that a stock has at most, the cheapest first.
+const TICKETS_MAX: usize = 100_000;
 /// Shows in the cache.
 const SHOWS_MAX: usize = 32;
 
@@ -40,6 +40,7 @@ impl StockCache {
 
 async fn read(api: Api, show: &str) -> Result<Stock, PageError> {
     let path = format!("/api/shows/{show}/tickets");
-    let (tickets, is_whole) = api.rows(&path, &[], PAGES_MAX).await?;
-    Ok(Stock::new(tickets, !is_whole))
+    let mut is_cut = false;
+    let tickets = api.rows(&path, &[], "", TICKETS_MAX).await?.noting(&mut is_cut);
+    Ok(Stock::new(tickets, is_cut))
 }

@@ -9,8 +9,6 @@ use super::show::Show;
 
 /// The colour schemes of posters in the stylesheet, and as many motifs.
 const POSTERS: u64 = 8;
-/// The additional dates that a card in a list names.
-const DATES_MAX: usize = 3;
 
 /// A state that buyers should know of.
 #[derive(Clone)]
@@ -54,21 +52,6 @@ impl Card {
             more_dates: 0,
             found_dates: None,
         }
-    }
-
-    /// Returns one card for the dates of a production. It is that of the first date on sale, with the lowest price of all.
-    pub fn of_production(dates: &[&Show]) -> Option<Card> {
-        let on_sale = || dates.iter().filter(|show| show.is_on_sale());
-        let first = on_sale().next().or(dates.first())?;
-        let lowest = |show: &&&Show| show.lowest_price.as_ref().and_then(|price| price.minor(show.currency));
-        let cheapest = on_sale().filter(|show| show.currency == first.currency).min_by_key(lowest).unwrap_or(first);
-        let others = dates.iter().filter(|show| show.id != first.id).take(DATES_MAX);
-        Some(Card {
-            price: cheapest.price_from(),
-            dates: others.map(|show| Card::of(show)).collect(),
-            more_dates: dates.len().saturating_sub(1 + DATES_MAX),
-            ..Card::of(first)
-        })
     }
 
     /// Returns the page with all its dates. That keeps a code in the query of its path.

@@ -8,6 +8,7 @@ mod closed_shop;
 mod deliveries;
 mod details;
 mod import;
+mod long_lists;
 mod maps;
 mod moving_in;
 mod order_page;

@@ -32,7 +32,8 @@ async fn a_code_goes_from_the_organisers_page_to_an_order() {
     buyer.get(&link).await.has("$29.50 <s class").has("It is for one ticket").has_not("Friends <b>");
     let order = buyer.hold(&link, "best").await;
     buyer.get(&order).await.has("Pay $29.50").has("Discount: Friends &#60;b&#62;");
-    office.get(&editor).await.has("$10.50 off · 2 codes · 1 ticket so far");
+    office.get(&editor).await.has("$10.50 off").has_not("Owl");
+    office.get(&format!("{editor}/{id}")).await.has("$10.50 off · 2 codes · 1 ticket so far");
     office.get(&format!("{editor}/{id}/links.csv")).await.has("?code=Owl,1\r\n'=1&2,").has("?code=%3D1%262,0");
 
     // Whoever comes too late is told so, and can still buy at the full price.
@@ -43,11 +44,11 @@ async fn a_code_goes_from_the_organisers_page_to_an_order() {
     let form = format!("{editor}/{id}");
     let [name, off, limit] = ["name", "off", "limit"].map(|field| format!("{field}{id}"));
     office
-        .submit(&editor, &form, &[(&name, "Friends"), (&off, "10"), (&limit, "0")])
+        .submit(&form, &form, &[(&name, "Friends"), (&off, "10"), (&limit, "0")])
         .await
         .is(409)
         .has(&format!("id=\"limit{id}-error"));
-    office.submit(&editor, &form, &[("do", "end")]).await.is(303);
+    office.submit(&form, &form, &[("do", "end")]).await.is(303);
     office.get(&editor).await.has(">Ended<");
     late.get(&link).await.has("This code is no longer valid");
     assert_ne!(late.get(&format!("{form}/links.csv")).await.status, 200);
@@ -81,14 +82,16 @@ async fn an_organiser_corrects_a_discount_of_a_deleted_draft_and_changes_its_cod
     let id = show.organiser.post(DISCOUNTS, new).await.is(201).id();
     show.organiser.delete(&draft.path("")).await.is(204);
     let (here, editor) = (page(&show), format!("/sell{}/discounts", page(&show)));
-    let listed = office.get(&editor).await.has("Your other discounts").has("Membres").has_not("?code=owl");
+    let own_page = format!("{editor}/{id}");
+    office.get(&editor).await.has("Your other discounts").has("Membres").has(&own_page);
+    let listed = office.get(&own_page).await.has("<code>owl</code>").has_not("?code=owl");
     listed.has("<option value=\"CHF\" selected>").has(" selected>The other event").has("value=\"Gala\" checked");
 
     let send = async |fields: &[(&str, &str)]| {
         let named = |name: &str| if name == "do" { name.into() } else { format!("{name}{id}") };
         let names: Vec<String> = fields.iter().map(|(name, _)| named(name)).collect();
         let typed: Vec<_> = names.iter().zip(fields).map(|(name, (_, value))| (name.as_str(), *value)).collect();
-        office.submit(&editor, &format!("{editor}/{id}"), &typed).await
+        office.submit(&own_page, &own_page, &typed).await
     };
     let own = production(&mut show).await;
     let terms = |off| {
@@ -105,7 +108,7 @@ async fn an_organiser_corrects_a_discount_of_a_deleted_draft_and_changes_its_cod
     send(&[("do", "add-codes"), ("codes", "wren")]).await.is(303);
     send(&[("do", "end-codes"), ("ended", "crow")]).await.is(400).has(&format!("id=\"ended{id}-error"));
     send(&[("do", "end-codes"), ("ended", "OWL")]).await.is(303);
-    office.get(&editor).await.has("<s><code>owl</code></s>").has("?code=wren");
+    office.get(&own_page).await.has("<s><code>owl</code></s>").has("?code=wren");
     buyer.get(&format!("{here}?code=owl")).await.has("This code is no longer valid");
 }
 
@@ -227,4 +230,24 @@ async fn the_map_and_other_dates_show_the_discount_and_a_waiting_list_does_not()
     show.send("PUT", &format!("/categories/{pass}"), json!({"capacity": 10})).await.is(200);
     let offer = client.until("/api/orders", |orders| orders.body[0].is_object()).await.body[0]["id"].clone();
     buyer.get(&format!("/orders/{}", offer.as_str().unwrap())).await.has("Pay $40.00").has_not("Do you have a code?");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_old_discount_is_found_on_a_later_page_and_by_its_name_or_code() {
+    let (office, mut show, _) = conference().await;
+    show.organiser.post(DISCOUNTS, json!({"name": "Société", "percent": 50, "codes": ["Owl"]})).await.is(201);
+    for number in 0..120 {
+        let mailing = json!({"name": format!("Mailing {number}"), "percent": 5, "generate": 1});
+        show.organiser.post(DISCOUNTS, mailing).await.is(201);
+    }
+    let editor = format!("/sell{}/discounts", page(&show));
+    let mut list = office.get(&editor).await.has("Mailing 119");
+    for _ in 0..2 {
+        list = office.get(&list.has_not("Société").after("rel=\"next\" href=\"")).await;
+    }
+    list.has("Société").has_not("rel=\"next\"");
+    for search in ["societe", "OWL"] {
+        office.get(&format!("{editor}?q={search}")).await.has("Société").has_not("Mailing");
+    }
+    office.get(&format!("{editor}?q=lark")).await.has("No discount was found");
 }

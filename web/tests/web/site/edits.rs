@@ -105,7 +105,7 @@ async fn two_open_forms_keep_each_others_changes() {
         ("sell_category", &seller, at(&format!("categories/{category}/edit")), [("price", "25.00"), ("name", "Floor")]),
         ("sell_prices", &seller, at("prices"), [(&standard, "30.00"), (&reduced, "12.00")]),
         ("sell_questions", &seller, at("questions"), [("label0", "Dinner"), ("label1", "Shirt")]),
-        ("sell_discounts", &seller, at("discounts"), [(&limit, "3"), (&name, "Critics")]),
+        ("sell_discount", &seller, at(&format!("discounts/{discount}")), [(&limit, "3"), (&name, "Critics")]),
         ("sell_room", &seller, at("room"), [("accountsCreatedBefore", "2020-01-01T00:00"), ("mode", "account")]),
         ("sell_bank_account", &seller, "/sell/bank-account".into(), [("iban", "DE02 5001 0517 0137 0750 30"), ("note", "Town Bank")]),
         ("sell_profile", &seller, "/sell/profile".into(), [("taxNumber", "DE123"), ("legalName", "Players Ltd")]),
@@ -190,7 +190,7 @@ async fn a_discounts_number_does_not_get_another_unit() {
     let path = "/api/organisers/me/discounts";
     let id = api.post(path, json!({"name": "Press", "percent": 5, "codes": ["PRESS"]})).await.is(201).id();
     let [off, unit] = ["off", "unit"].map(|field| format!("{field}{id}"));
-    let form = seller.open(&format!("/sell/shows/{}/discounts", show.id), &off).await;
+    let form = seller.open(&format!("/sell/shows/{}/discounts/{id}", show.id), &off).await;
     form.send(&seller, &[(&unit, "amount")]).await.is(303);
     let back = WholeForm::of(&form.send(&seller, &[(&off, "15")]).await.is(409), &off);
     assert_eq!([back.value(&off), back.value(&unit)], ["15", "percent"]);

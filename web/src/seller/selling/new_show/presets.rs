@@ -4,6 +4,7 @@ use holdfast_intake::moment::{self, Country, Zone};
 use holdfast_ledger::money::Currency;
 use http::{HeaderMap, header};
 
+use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::seller::selling::details::USUAL_ZONE;
 use crate::ui::form::{Form, FormState};
@@ -12,12 +13,14 @@ use crate::ui::visit::Visit;
 
 /// Events that started longer ago than this suggest nothing, in milliseconds.
 const RECENT_MS: u64 = 365 * 24 * 3_600_000;
+/// The last event is the newest of so many with the latest starts.
+const LATEST: &str = "5";
 
 /// Returns the values of an empty form.
 pub async fn empty_form(visit: &Visit, headers: &HeaderMap) -> FormState {
     let from = moment::rfc3339(visit.now_ms().saturating_sub(RECENT_MS)).unwrap_or_default();
-    let asked = [("seller", "me"), ("from", from.as_str())];
-    let (shows, _) = visit.api.rows::<Show>("/api/shows", &asked, 1).await.unwrap_or_default();
+    let asked = [("seller", "me"), ("from", from.as_str()), ("latestFirst", "true"), ("limit", LATEST)];
+    let shows: Vec<Show> = visit.api.get(format!("/api/shows{}", query(&asked))).uncounted().json_or_default().await;
     // Ids are ordered by creation.
     let last = shows.iter().filter(|show| show.is_organised()).max_by_key(|show| show.id);
     let (currency, zone) = match (last, country_of(headers)) {
