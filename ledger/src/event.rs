@@ -143,7 +143,7 @@ pub enum More {
     UnpaidNotice,
 }
 
-/// What has happened to a user's payouts or bank account, or to a ticket that its seller sends.
+/// What has happened to a user's payouts or bank account, or to their loose tickets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum News {
     PayoutAccountCreated,
@@ -182,6 +182,11 @@ pub enum News {
     BankAccountChanged,
     /// The only order whose tickets `user:tickets_requested` is for. Since version 12 of the cluster.
     OrderResent(OrderId),
+    /// An operator has merged the event into another. Since version 12 of the cluster, like the next two.
+    DeliveryMerged(OrderId),
+    /// An operator has withdrawn this ticket, and perhaps others of its listing.
+    TicketsBarred(TicketId),
+    TicketsUnbarred(TicketId),
 }
 
 /// The refund that has changed an order, as it was then.

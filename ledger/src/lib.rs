@@ -44,6 +44,7 @@ mod event_type;
 mod folding;
 mod journal;
 mod listing;
+mod listing_refusal;
 mod lottery;
 mod meta;
 mod organiser_refusal;

@@ -164,6 +164,10 @@ pub const LEASES_PER_SWEEP_MAX: usize = 50;
 pub const LEASES_PER_SWEEP_BEFORE_4: usize = 200;
 /// The number of tickets in one bulk creation.
 pub const BULK_TICKETS_MAX: usize = 1_000;
+/// The number of tickets in one listing.
+pub const LISTING_TICKETS_MAX: usize = 8;
+/// The length of a ticket's note, in characters.
+pub const TICKET_NOTE_CHARS_MAX: usize = 200;
 /// The number of tickets in one order, whatever the policy allows.
 pub const ORDER_TICKETS_MAX: usize = 100;
 /// The tickets that one order exchanges in all. Its row has a description of each.

@@ -33,3 +33,18 @@ pub struct TicketChange {
     pub before: Listing,
     pub after: Listing,
 }
+
+/// What the seller of a loose ticket adds to its description. Since version 12 of the cluster.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Remarks {
+    pub note: Option<String>,
+    pub face_value_minor: Option<u64>,
+}
+
+/// The remarks of a ticket as its buyer saw them, and as they are now.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemarksChange {
+    pub ticket: TicketId,
+    pub before: Remarks,
+    pub after: Remarks,
+}

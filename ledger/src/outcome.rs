@@ -9,6 +9,7 @@ use crate::id::{
     ApiKeyId, CategoryId, OrderId, PaymentId, PlaceId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId,
 };
 use crate::listing::TicketChange;
+pub use crate::listing_refusal::{ListingField, ListingRefusal};
 use crate::money::Currency;
 pub use crate::organiser_refusal::{OrganiserRefusal, ProfileField};
 pub use crate::payout_refusal::PayoutRefusal;
@@ -656,6 +657,13 @@ pub enum Refusal {
         max: u32,
         held: u32,
     },
+    Listing(ListingRefusal),
+}
+
+impl From<ListingRefusal> for Refusal {
+    fn from(refusal: ListingRefusal) -> Refusal {
+        Refusal::Listing(refusal)
+    }
 }
 
 impl From<Unavailable> for Refusal {

@@ -6,8 +6,8 @@
 
 use crate::id::TicketId;
 use crate::outcome::{
-    AnswerRefusal, BankRefusal, Bound, Closed, DiscountRefusal, Obstacle, OrganiserRefusal, PayoutRefusal,
-    PriceRefusal, Refusal, RoomRefusal, SegmentFault, TransferRefusal,
+    AnswerRefusal, BankRefusal, Bound, Closed, DiscountRefusal, ListingRefusal, Obstacle, OrganiserRefusal,
+    PayoutRefusal, PriceRefusal, Refusal, RoomRefusal, SegmentFault, TransferRefusal,
 };
 
 macro_rules! refusal_codes {
@@ -217,7 +217,7 @@ refusal_codes! {
     BuyerLimit { .. } => "buyer_limit", 409, "The order would exceed the show's limit for one buyer";
     AddOnLimit { .. } => "add_on_limit", 409, "The order would exceed an add-on's limit for one buyer";
     StockAvailable => "stock_available", 409, "These tickets are available; you can buy them now";
-    TicketChanged { .. } => "ticket_changed", 409,
+    TicketChanged { .. } | Listing(ListingRefusal::Changed { .. }) => "ticket_changed", 409,
         "The show, date or seat has changed; check it, and pay again if you still want it";
     NothingToPay { .. } => "nothing_to_pay", 409, "The order is free of charge; confirm it without a payment";
     PaymentRequired { .. } => "payment_required", 409, "The order is not free of charge; pay for it";
@@ -382,9 +382,22 @@ refusal_codes! {
         "The money of this order was returned; send paidAgain if it has come again";
     Bank(BankRefusal::LargeAmount) => "large_amount", 409,
         "This is over three times the order's total; send largeAmount if it is right";
+    Listing(ListingRefusal::SplitNotAllowed { .. }) => "split_not_allowed", 400,
+        "The seller does not sell this number of these tickets",
+        "The listing of `ticketId` sells only one of the `quantities`";
+    Listing(ListingRefusal::NoLine { .. }) => "no_line", 409, "Tickets that are listed together have no line";
+    Listing(ListingRefusal::FaceValueRequired) => "face_value_required", 400, "This shop requires the face value";
+    Listing(ListingRefusal::AboveFaceValue { .. }) => "above_face_value", 400,
+        "In this shop, the price cannot be above the face value";
+    Listing(ListingRefusal::Barred { .. }) => "withdrawn_by_operator", 409,
+        "The shop's operator has withdrawn this ticket, and has to allow it again first";
+    Listing(ListingRefusal::ShowMerged { .. }) => "show_merged", 409, "This event was merged into another",
+        "The show was merged into the show `showId`";
+    Listing(ListingRefusal::ShowBegun { .. }) => "show_begun", 409, "The show has begun";
     NotAsExpected { .. } => "not_as_expected", 409, "The tickets or the amount have changed, so nothing was done",
         "The tickets or the amount differ from `expected`; see `amount` and `ticketCount`";
     Invalid { .. } | InvalidSegment { .. } | StartInPast | Bank(BankRefusal::Invalid(_))
+    | Listing(ListingRefusal::Invalid(_))
     | Organiser(OrganiserRefusal::InvalidProfile(_))
     | Answer(AnswerRefusal::NotAsked { .. } | AnswerRefusal::InvalidValue { .. } | AnswerRefusal::TooLong)
     | Discount(DiscountRefusal::InvalidPercent | DiscountRefusal::InvalidCodes | DiscountRefusal::InvalidUntil)

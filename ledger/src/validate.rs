@@ -1,6 +1,6 @@
 //! Checks texts and numbers from people and providers: titles, descriptions, prices, codes.
 
-use crate::entities::{ShowDetails, Ticket, TicketDetails, TicketFields, Timing};
+use crate::entities::{Remarks, ShowDetails, Ticket, TicketDetails, TicketFields, Timing};
 use crate::id::TicketId;
 use crate::limits::{
     CAPACITY_MAX, DESCRIPTION_CHARS_MAX, EXTERNAL_ID_BYTES_MAX, EXTERNAL_ID_CHARS_MAX, PASSWORD_HASH_BYTES_MAX,
@@ -8,7 +8,7 @@ use crate::limits::{
     TITLE_CHARS_MAX, ZONE_BYTES_MAX,
 };
 use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
-use crate::outcome::{Field, PayoutRefusal, Refusal};
+use crate::outcome::{Field, ListingField, ListingRefusal, PayoutRefusal, Refusal};
 use crate::unicode;
 use crate::version::{Feature, Version};
 
@@ -160,12 +160,24 @@ pub(crate) fn check_provider_text(text: &str, field: Field) -> Result<(), Refusa
     ok.ok_or(Refusal::Invalid { field })
 }
 
-/// Checks that a ticket which its seller sends can arrive before its event.
-pub(crate) fn check_delivery(tagged: &TicketFields, timing: &Timing) -> Result<(), Refusal> {
-    if tagged.discount.is_some() || tagged.days.is_some() || tagged.awaits_transfer.or(tagged.limited_add_on).is_some()
+/// Checks that a note is one short line, and that a face value could be a price.
+pub(crate) fn check_remarks(Remarks { note, face_value_minor }: &Remarks) -> Result<(), Refusal> {
+    if note.as_ref().is_some_and(|note| !is_name(note, crate::limits::TICKET_NOTE_CHARS_MAX)) {
+        return Err(ListingRefusal::Invalid(ListingField::Note).into());
+    }
+    let is_price = face_value_minor.is_none_or(|minor| (1..=PRICE_MINOR_MAX).contains(&minor));
+    is_price.ok_or(ListingRefusal::Invalid(ListingField::FaceValue).into())
+}
+
+/// Checks the tagged fields that a seller gives a ticket. One that they send must be able to arrive before its event.
+pub(crate) fn check_ticket_fields(tagged: &TicketFields, timing: &Timing) -> Result<(), Refusal> {
+    let remarks = tagged.remarks();
+    if *tagged
+        != (TicketFields { sent_by_seller: tagged.sent_by_seller, ..Default::default() }).with_remarks(remarks.clone())
     {
         return Err(Refusal::Invalid { field: Field::Details });
     }
+    check_remarks(&remarks)?;
     let is_late = tagged.sent_by_seller.is_some() && timing.sells_after_start;
     if is_late { Err(Refusal::Payout(PayoutRefusal::SellsAfterStart)) } else { Ok(()) }
 }

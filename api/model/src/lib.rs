@@ -26,6 +26,7 @@ pub mod jobs;
 pub mod labels;
 pub mod line;
 pub mod line_category;
+pub mod listings;
 pub mod operator;
 pub mod orders;
 pub mod organisers;

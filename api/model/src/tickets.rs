@@ -90,6 +90,16 @@ pub struct TicketView<'a> {
     /// Absent for a ticket of an organised show.
     #[serde(default, deserialize_with = "crate::unknown::option")]
     pub delivery: Option<DeliveryName>,
+    /// What its seller adds, such as `Restricted view`.
+    pub note: Option<Cow<'a, str>>,
+    /// The price that its issuer has asked, as its seller states it.
+    pub face_value: Option<Price>,
+    /// Present if it was listed together with others.
+    pub listing: Option<crate::listings::ListedWith>,
+    /// `true`: its seller cannot put it on sale until an operator allows that. A locked ticket goes at its release.
+    pub withdrawn_by_operator: Option<bool>,
+    /// The operator's reason. Only the seller sees it, and in a listing also their staff and operators.
+    pub withdrawal_reason: Option<Cow<'a, str>>,
 }
 
 /// One change of an entity.

@@ -22,6 +22,7 @@ stand_ins! {
     crate::bookings::MethodView => Unknown,
     crate::bookings::ReceiptKind => Receipt,
     crate::deliveries::DeliveryHoldName => Capture,
+    crate::listings::SplitName => Any,
     crate::orders::EmailKind => Message,
     crate::organisers::RoleName => BoxOffice,
     crate::organisers::SellersName => Approved,

@@ -6,9 +6,9 @@
 use serde_json::{Value, json};
 
 const ACCOUNT: &str = "banned createdAt erased expiriesInRow guest id locksLive sessions verified version";
-const TICKET: &str = "categoryId createdAt currency dayTimes days detailsVersion externalId id lineLength nextPrice \
-    orderId priceVersion refunded resaleOf reservedForSeconds reservedUntil resoldAs saleEnded sellerGone showId \
-    status userId version";
+const TICKET: &str = "categoryId createdAt currency dayTimes days detailsVersion externalId id lineLength listing \
+    nextPrice orderId priceVersion refunded resaleOf reservedForSeconds reservedUntil resoldAs saleEnded sellerGone \
+    showId status userId version withdrawalReason withdrawnByOperator";
 
 /// The schema of a request, and its read-only fields.
 const READ_ONLY: &[(&str, &str)] = &[
@@ -32,6 +32,7 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("DeploymentChange", "awaitsReconciliation paymentsElsewhere rejectedTokens"),
     ("DiscountChange", "codes id"),
     ("EmailChange", "createdAt id roles verified version"),
+    ("ListingChange", "currency quantities tickets"),
     ("NewAnswer", "answeredAt closed isBuyerName question ticket wording"),
     ("NewNamedPrice", "automatic closed left needsCode"),
     (
@@ -42,6 +43,7 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("NewRoomCeiling", "source"),
     ("NextPrice", TICKET),
     ("NextPrice", "delivery eventName row saleEndsAt seat section sellsAfterStart startsAt timeZone title venue"),
+    ("NextPrice", "faceValue note"),
     ("OrderEmailChange", "byLink withheld"),
     ("OrganiserChange", "shows"),
     ("PayoutPolicyChange", "comparing restoredTo"),
@@ -51,8 +53,8 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("ShopSettingsChange", "nodeFlags"),
     (
         "ShowDetails",
-        "acceptsCodes bankObstacle categories closed dayTimes discount free hiddenQuestions id keptDates kind locked lowestPrice moved \
-         organiserId otherDates own picture resaleOffers sections seller sold status successorId version waitingRoom",
+        "acceptsCodes bankObstacle categories closed dayTimes discount free hiddenQuestions id keptDates kind locked lowestPrice \
+         mergedIntoId moved organiserId otherDates own picture resaleOffers sections seller sold status successorId version waitingRoom",
     ),
     ("TicketChange", TICKET),
     (

@@ -28,6 +28,7 @@ fn values(action: AuditAction) -> Option<AuditValues> {
         AuditAction::Refunded(minor, currency) | AuditAction::Repaid(minor, currency) => {
             AuditValues { amount: Some(Price::new(minor, currency)), currency: Some(currency), ..none }
         }
+        AuditAction::MergeShows(into) => AuditValues { into_show_id: Some(into), ..none },
         _ => return None,
     })
 }

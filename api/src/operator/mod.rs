@@ -11,7 +11,9 @@ mod events;
 mod go_live;
 mod invariants;
 mod keys;
+mod listings;
 mod lost_charges;
+mod merges;
 mod orders;
 mod outbox;
 mod payment_methods;
@@ -111,7 +113,9 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(go_live::send_test_email), Need::SignIn, Load::Exempt)
         .route(routes!(go_live::organisers), Need::SignIn, Load::Exempt)
         .route(routes!(postponements::postpone_show), Need::SignIn, Load::Exempt)
-        .errors(&["seat_taken show_cancelled show_is_organised shows_not_ready"])
+        .errors(&["seat_taken show_cancelled show_is_organised show_merged shows_not_ready"])
+        .merge(merges::routes())
+        .merge(listings::routes())
         .route(routes!(shows::policy), Need::SignIn, Load::Exempt)
         .route(routes!(shows::set_policy), Need::SignIn, Load::Exempt)
         .route(routes!(shows::organiser), Need::SignIn, Load::Exempt)

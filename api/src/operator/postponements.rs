@@ -19,8 +19,8 @@ use crate::wire::fields::{self, path_id, request};
 use crate::wire::headers::json;
 use crate::wire::shapes::{Problem, Time};
 
-/// The most commands of one request. Each moves up to 32 tickets.
-const COMMANDS_MAX: usize = 64;
+/// The most commands of one request. Each moves about 32 tickets.
+pub(super) const COMMANDS_MAX: usize = 64;
 
 request! {
     #[schema(as = Postponement, example = json!({"startsAt": "2031-04-17T19:30:00Z"}))]

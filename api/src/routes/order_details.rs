@@ -286,6 +286,9 @@ impl OrderDetails {
     pub fn digest(&self) -> u64 {
         let seats: Vec<SeatView> = self.tickets.values().map(SeatView::new).collect();
         let mut shown = serde_json::to_vec(&seats).expect("our views have a JSON form");
+        for remarks in self.tickets.values().map(|it| it.tagged.remarks()).filter(|it| *it != Default::default()) {
+            shown.extend(holdfast_ledger::storage::codec::encode(&remarks));
+        }
         for category in self.categories.values() {
             serde_json::to_writer(&mut shown, category).expect("our views have a JSON form");
         }

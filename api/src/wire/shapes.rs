@@ -53,6 +53,8 @@ pub struct Problem {
     largest: Option<u32>,
     /// The tickets that the categories of an order have left together, because they share a capacity.
     together: Option<u32>,
+    /// The numbers of tickets that an order can take of a listing.
+    quantities: Option<Vec<u32>>,
     /// The seats that were added before the error.
     added: Option<u64>,
     /// The size of the ledger.

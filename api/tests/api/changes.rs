@@ -60,6 +60,10 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/users/me/keys" => {
             client.post("/api/users/me/keys", json!({"name": "Site", "scopes": ["read"]})).await.is(201).id()
         }
+        "/api/tickets" if route.ends_with("/listing") => {
+            let pair = json!([{"title": "Gala", "price": 9}, {"title": "Gala", "price": 9}]);
+            client.post("/api/tickets/bulk?split=whole", pair).await.is(200).body[0]["id"].as_str().unwrap().into()
+        }
         "/api/tickets" => {
             client.post("/api/tickets", json!({"title": "Gala", "price": 9, "externalId": "7"})).await.is(201).id()
         }
@@ -130,8 +134,10 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/tickets/{id}" => json!({
             "title": "Gala", "price": 30, "currency": "USD", "externalId": "7", "eventName": "Gala", "venue": "Barn",
             "section": "Stalls", "row": "A", "seat": "1", "startsAt": time(2), "saleEndsAt": time(1),
-            "timeZone": "Europe/Berlin", "sellsAfterStart": true, "delivery": "code",
+            "timeZone": "Europe/Berlin", "sellsAfterStart": true, "delivery": "code", "note": "Pillar", "faceValue": 25,
         }),
+        "/api/tickets/{id}/listing" => json!({"price": 30, "split": "no_single", "note": "Pillar", "faceValue": 25}),
+        "/api/operator/listing-policy" => json!({"faceValues": "required"}),
         "/api/tickets/{id}/next-price" => {
             other.client.order(&id).await;
             json!({"price": 30})

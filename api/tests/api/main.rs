@@ -26,6 +26,7 @@ mod imports;
 mod issued_orders;
 mod limits;
 mod line;
+mod listings;
 mod live;
 mod matrix;
 mod matrix_credentials;

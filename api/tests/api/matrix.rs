@@ -186,6 +186,12 @@ impl Things {
             things.show = Some([show.id, standing, seated]);
             return things;
         }
+        if is_about("/tickets/{id}/listing") {
+            let ticket = json!({"title": "concert", "price": 20});
+            let pair = owner.post("/api/tickets/bulk?split=whole", json!([ticket, ticket])).await.is(200).body;
+            things.ticket = pair[0]["id"].as_str().map(String::from);
+            return things;
+        }
         if is_about("/bank-account") {
             let (mut operator, _) = cast.person(Roles { operator_admin: true, ..Roles::default() }).await;
             let permissions = format!("/api/operator/users/{}/organiser", owner.user_id().await);
@@ -235,7 +241,12 @@ impl Things {
         .find_map(|(part, id)| id.clone().filter(|_| path.contains(part)))
         .unwrap_or(NO_SUCH_ID.into());
         let file = format!("{}.svg", self.free_ticket.as_deref().unwrap_or(NO_SUCH_ID));
-        let query = if path == "/api/tickets/verify" { "?token=x" } else { "" };
+        let query = match path {
+            "/api/tickets/verify" => "?token=x",
+            "/api/shows/similar" => "?name=Gala&startsAt=2041-04-17T19:30:00Z",
+            "/api/operator/shows/{id}/merge" => &format!("?into={NO_SUCH_ID}"),
+            _ => "",
+        };
         let path = path.replace("{id}", &id).replace("{file}", &file);
         let path = path.replace("{gateId}", NO_SUCH_ID);
         let path = path.replace("{refundId}", NO_SUCH_ID);
@@ -271,6 +282,8 @@ impl Things {
             }
             ("POST", "/api/shows/{id}/move") => json!({"venue": "Corn Exchange"}),
             ("POST", "/api/operator/shows/{id}/postpone") => json!({"startsAt": "2041-04-17T19:30:00Z"}),
+            ("POST", "/api/operator/shows/{id}/merge") => json!({"into": NO_SUCH_ID}),
+            ("POST", "/api/operator/tickets/{id}/withdraw") => json!({"reason": "Forged"}),
             ("POST", "/api/shows/{id}/messages") => json!({"message": "The doors open at seven."}),
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/issue") => json!({"quantity": 1, "method": "cash"}),

@@ -173,7 +173,7 @@ impl Scan {
                 self.mails_may.insert(format!("resale-offered.{entity}.{version}"));
             }
             EventType::UserNotified => {
-                let templates = ["payout", "delivery", "bank-account-changed"];
+                let templates = ["payout", "delivery", "listing", "bank-account-changed"];
                 self.mails_may.extend(templates.map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserTicketsMoved => {

@@ -1,7 +1,7 @@
 //! The subject of `user:notified`, and the order of `user:tickets_requested`.
 
 use holdfast_ledger::event::News;
-use holdfast_ledger::id::{OrderId, PayoutId};
+use holdfast_ledger::id::{OrderId, PayoutId, TicketId};
 use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -27,9 +27,13 @@ pub enum NewsKind {
     PayoutByHand,
     BankAccountChanged,
     OrderResent,
+    DeliveryMerged,
+    TicketsWithdrawn,
+    TicketsAllowed,
 }
 
-/// News of a delivery names its order, and news of a payout its id and amount.
+/// News of a delivery names its order, and news of a payout its id and amount. News of an operator's withdrawal names one
+/// of its tickets.
 #[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -41,6 +45,9 @@ pub struct UserNews {
     #[serde(default)]
     #[schemars(with = "Option<IdText>")]
     pub payout_id: Option<PayoutId>,
+    #[serde(default)]
+    #[schemars(with = "Option<IdText>")]
+    pub ticket_id: Option<TicketId>,
     pub amount: Option<Price>,
     #[serde(default)]
     #[schemars(with = "Option<CurrencyCode>")]
@@ -49,7 +56,14 @@ pub struct UserNews {
 
 impl From<News> for UserNews {
     fn from(news: News) -> UserNews {
-        let of = |kind, order_id| UserNews { kind, order_id, payout_id: None, amount: None, currency: None };
+        let of = |kind, order_id| UserNews {
+            kind,
+            order_id,
+            payout_id: None,
+            ticket_id: None,
+            amount: None,
+            currency: None,
+        };
         let of_payout = |kind, id, minor, currency| UserNews {
             payout_id: Some(id),
             amount: Some(Price::new(minor, currency)),
@@ -79,6 +93,9 @@ impl From<News> for UserNews {
             News::DeliveryDisputed(order) => of(NewsKind::DeliveryDisputed, Some(order)),
             News::DeliveryDisputeClosed(order) => of(NewsKind::DeliveryDisputeClosed, Some(order)),
             News::DeliveryPostponed(order) => of(NewsKind::DeliveryPostponed, Some(order)),
+            News::DeliveryMerged(order) => of(NewsKind::DeliveryMerged, Some(order)),
+            News::TicketsBarred(id) => UserNews { ticket_id: Some(id), ..of(NewsKind::TicketsWithdrawn, None) },
+            News::TicketsUnbarred(id) => UserNews { ticket_id: Some(id), ..of(NewsKind::TicketsAllowed, None) },
         }
     }
 }

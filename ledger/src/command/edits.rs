@@ -19,6 +19,7 @@ use crate::version::Feature;
 
 /// An edit of one entity.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, allow(clippy::large_enum_variant, reason = "a command boxes it"))]
 pub enum Edit {
     /// Rejected if `version` is given and the category has another one.
     Category {
@@ -68,6 +69,9 @@ tagged_fields! {
         /// The new [rules](crate::entities::AddOnRules) of an add-on, like the next field.
         3 => per_buyer_max: Option<u32>, since Feature::AddOnRules.since();
         4 => sale_end_offset_ms: Option<i64>, since Feature::AddOnRules.since();
+        /// The new [remarks](crate::entities::Remarks) of a ticket, like the next field.
+        5 => note: Option<String>, since Feature::Listings.since();
+        6 => face_value_minor: Option<u64>, since Feature::Listings.since();
     }
 }
 
@@ -76,6 +80,7 @@ impl Edit {
     pub(crate) fn feature(&self) -> Feature {
         match self {
             Edit::BankAccount(_) | Edit::RoomCutOff { .. } => Feature::AccountAndRoomEdits,
+            Edit::Ticket(TicketEdit { tagged: Some(tagged), .. }) if tagged.has_listing_fields() => Feature::Listings,
             _ => Feature::Edits,
         }
     }
@@ -89,6 +94,10 @@ impl Edit {
                 tagged.sale_end_offset_ms = edit.sale_end_offset_ms.take();
             }
             Edit::Organiser { bank_transfers, .. } => tagged.bank_transfers = bank_transfers.take(),
+            Edit::Ticket(edit) => {
+                tagged.note = edit.note.take();
+                tagged.face_value_minor = edit.face_value_minor.take();
+            }
             _ => {}
         }
         Command::Edit { edit: Box::new(self), tagged }
@@ -104,6 +113,10 @@ impl Edit {
                 edit.sale_end_offset_ms = tagged.sale_end_offset_ms;
             }
             Edit::Organiser { bank_transfers, .. } => *bank_transfers = tagged.bank_transfers,
+            Edit::Ticket(edit) => {
+                edit.note.clone_from(&tagged.note);
+                edit.face_value_minor = tagged.face_value_minor;
+            }
             _ => {}
         }
         whole

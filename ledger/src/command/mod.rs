@@ -13,6 +13,7 @@ mod discounts;
 mod door;
 mod edits;
 mod expected;
+mod listings;
 mod payments;
 mod payouts;
 mod prices;
@@ -51,6 +52,7 @@ pub use discounts::{CodeChange, DiscountChange, DiscountFields};
 pub use door::{OfflineScan, Scanner};
 pub use edits::{BankAccountEdit, BrandingEdit, Dates, Edit, EditFields, ProfileEdit, RoomEdit, WebhookEdit};
 pub use expected::{Expected, MoneyAction};
+pub use listings::ListingChange;
 pub use payments::PaymentFields;
 pub use payouts::{
     AccountReport, ApprovalFields, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, ReportedTransfer,
@@ -1372,6 +1374,47 @@ pub enum Command {
     /// Like `ResendOrder`, for any sold order. Replies `Done`. Actor: operator-admin or the system.
     ResendAnyOrder {
         order: OrderId,
+        tagged: NoFields,
+    },
+    /// Like `ListTaggedTickets`, as one listing, and all or none.
+    ListTogether {
+        tickets: Vec<(NewTicket, Timing, TicketFields)>,
+        split: crate::entities::Split,
+        tagged: NoFields,
+    },
+    /// Changes all tickets of a ticket's listing. Replies `Ticket` or `Unchanged`. Actor: their seller.
+    ChangeListing {
+        ticket: TicketId,
+        change: ListingChange,
+    },
+    /// Replies `Done` or `Unchanged`. Actor: operator-admin. Both hold for the next four commands too.
+    SetFaceValues {
+        rule: crate::entities::FaceValues,
+        tagged: NoFields,
+    },
+    /// Takes a loose ticket off sale, so that its seller cannot relist it.
+    BarTickets {
+        ticket: TicketId,
+        /// Whether it also concerns the other tickets of its listing.
+        with_listing: bool,
+        reason: String,
+        tagged: NoFields,
+    },
+    /// Lets the seller relist such a ticket.
+    UnbarTickets {
+        ticket: TicketId,
+        with_listing: bool,
+        tagged: NoFields,
+    },
+    /// Closes an open show, and moves its next tickets into another.
+    MergeShows {
+        show: ShowId,
+        into: ShowId,
+        tagged: NoFields,
+    },
+    /// Lets a merged show sell again.
+    LiftMerge {
+        show: ShowId,
         tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.

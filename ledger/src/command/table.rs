@@ -5,7 +5,9 @@
 
 use super::properties::{Properties, Target};
 use super::{Command, Edit as Edited, PayoutReport};
-use crate::entities::{AuditAction as Action, AuditSubject as Subject, BrandingChange, IssueMethod, Question};
+use crate::entities::{
+    AuditAction as Action, AuditSubject as Subject, BrandingChange, IssueMethod, Question, TicketFields,
+};
 use crate::event_type::EventType;
 use crate::storage::tagged::TaggedFields;
 use crate::version::{FIRST, Feature, Version};
@@ -29,6 +31,11 @@ fn since_tagged(feature: Feature, tagged: &impl TaggedFields) -> Properties {
 fn since_questions(feature: Feature, tagged: &impl TaggedFields, questions: Option<&[Question]>) -> Properties {
     let of_questions = questions.unwrap_or_default().iter().filter_map(|question| question.tagged.needs());
     Properties::of_version(of_questions.chain(tagged.needs()).fold(feature.since(), Version::max))
+}
+
+/// Like [`since_tagged`], for the fields of tickets. Released builds decode those from before listings at any version.
+fn since_tickets<'a>(feature: Feature, tagged: impl IntoIterator<Item = &'a TicketFields>) -> Properties {
+    since(if tagged.into_iter().any(TicketFields::has_listing_fields) { Feature::Listings } else { feature })
 }
 
 /// Returns the entity that `If-Match` refers to in an edit.
@@ -347,9 +354,9 @@ impl Command {
             RefundSale { order, .. } => {
                 since(Feature::Payouts).audited_as(Action::RequestRefund, Subject::Order(*order))
             }
-            ListTaggedTicket { .. } => since(Feature::Payouts).begins(),
-            ListTaggedTickets(_) => since(Feature::Payouts).begins(),
-            ReviseTaggedTicket { .. } => since(Feature::Payouts).changes(Target::Checked),
+            ListTaggedTicket { tagged, .. } => since_tickets(Feature::Payouts, [tagged]).begins(),
+            ListTaggedTickets(all) => since_tickets(Feature::Payouts, all.iter().map(|(.., tagged)| tagged)).begins(),
+            ReviseTaggedTicket { tagged, .. } => since_tickets(Feature::Payouts, [tagged]).changes(Target::Checked),
             SetShopSettings { .. } => {
                 since(Feature::ShopSettings).audited_as(Action::SetShopSettings, Subject::Cluster)
             }
@@ -413,6 +420,21 @@ impl Command {
                     ..of_action
                 }
             }
+            ListTogether { .. } => since(Feature::Listings).begins(),
+            ChangeListing { ticket, change } => {
+                since_tagged(Feature::Listings, change).changes(Target::Ticket(*ticket))
+            }
+            SetFaceValues { .. } => since(Feature::Listings).audited_as(Action::SetFaceValues, Subject::Cluster),
+            BarTickets { ticket, .. } => {
+                since(Feature::Listings).changes(Target::Ticket(*ticket)).audited(Action::BarTickets)
+            }
+            UnbarTickets { ticket, .. } => {
+                since(Feature::Listings).changes(Target::Ticket(*ticket)).audited(Action::UnbarTickets)
+            }
+            MergeShows { show, into, .. } => {
+                since(Feature::Listings).audited_as(Action::MergeShows(*into), Subject::Show(*show))
+            }
+            LiftMerge { show, .. } => since(Feature::Listings).audited_as(Action::LiftMerge, Subject::Show(*show)),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

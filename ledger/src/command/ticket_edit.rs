@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::Command;
-use crate::entities::{Ticket, TicketDetails, TicketFields, Timing};
+use crate::entities::{Remarks, Ticket, TicketDetails, TicketFields, Timing};
 use crate::id::TicketId;
 use crate::money::Decimal;
 
@@ -18,6 +18,11 @@ pub struct TicketEdit {
     pub timing: TimingEdit,
     /// The ticket's delivery.
     pub tagged: Option<TicketFields>,
+    /// Travels in [`EditFields`](super::EditFields), like the next field.
+    #[serde(skip)]
+    pub note: Option<Option<String>>,
+    #[serde(skip)]
+    pub face_value_minor: Option<Option<u64>>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,6 +98,16 @@ impl TicketEdit {
         (self.details != DetailsEdit::default()).then(|| self.details.applied(&saved.details))
     }
 
+    /// Returns the tagged fields after the edit, if it changes them.
+    fn fields(&self, saved: &Ticket) -> Option<TicketFields> {
+        let saved = saved.tagged.revisable();
+        let remarks = Remarks {
+            note: self.note.as_ref().unwrap_or(&saved.note).clone(),
+            face_value_minor: self.face_value_minor.unwrap_or(saved.face_value_minor),
+        };
+        Some(self.tagged.as_ref().unwrap_or(&saved).with_remarks(remarks)).filter(|tagged| *tagged != saved)
+    }
+
     /// Returns the command that every cluster accepts. It changes neither the timing nor a ticket that a buyer has.
     pub fn plain(&self, saved: &Ticket) -> Command {
         let (title, price) = self.title_and_price(saved);
@@ -107,7 +122,7 @@ impl TicketEdit {
         let timing = Some(self.timing.applied(&saved.timing, is_moved)).filter(|timing| *timing != saved.timing);
         let is_correction = title != saved.title || details.as_ref().is_some_and(|details| *details != saved.details);
         let (title, price) = (Some(title), Some(price));
-        if let Some(tagged) = self.tagged.clone().filter(|tagged| *tagged != saved.tagged) {
+        if let Some(tagged) = self.fields(saved) {
             let details = details.map(Box::new);
             return Some(Command::ReviseTaggedTicket { ticket, title, price, details, timing, version, tagged });
         }

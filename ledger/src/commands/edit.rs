@@ -13,6 +13,7 @@ use crate::entities::Permission;
 use crate::entry::{Caller, Entry, Stop, settle};
 use crate::query::{self, CachedEntities};
 use crate::storage::store::Write;
+use crate::version::Feature;
 
 /// Returns the command that takes the place of an edit, or `None` for any other command.
 pub(crate) fn merged<S: Write>(
@@ -21,7 +22,8 @@ pub(crate) fn merged<S: Write>(
     command: &Command,
 ) -> Result<Option<Command>, Stop> {
     let Command::Edit { edit, tagged } = command else { return Ok(None) };
-    if !entry.has(edit.feature()) {
+    let has_remarks = tagged.note.is_some() || tagged.face_value_minor.is_some();
+    if !entry.has(edit.feature()) || (has_remarks && !entry.has(Feature::Listings)) {
         return Ok(None);
     }
     let mut cached = CachedEntities::default();

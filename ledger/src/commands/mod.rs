@@ -20,6 +20,7 @@ mod cluster;
 mod discounts;
 mod door;
 pub(crate) mod edit;
+mod listings;
 mod orders;
 mod organisers;
 mod payments;
@@ -515,6 +516,17 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::ChangeDiscount { discount, change, tagged } => {
             discounts::change_discount::run(entry, caller, *discount, *change, tagged)
         }
+        Command::ListTogether { tickets, split, .. } => listings::list_together::run(entry, caller, tickets, *split),
+        Command::ChangeListing { ticket, change } => listings::change_listing::run(entry, caller, *ticket, change),
+        Command::SetFaceValues { rule, .. } => listings::set_face_values::run(entry, caller, *rule),
+        Command::BarTickets { ticket, with_listing, reason, .. } => {
+            listings::bar_tickets::bar(entry, caller, *ticket, *with_listing, reason)
+        }
+        Command::UnbarTickets { ticket, with_listing, .. } => {
+            listings::bar_tickets::unbar(entry, caller, *ticket, *with_listing)
+        }
+        Command::MergeShows { show, into, .. } => listings::merge_shows::merge(entry, caller, *show, *into),
+        Command::LiftMerge { show, .. } => listings::merge_shows::lift(entry, caller, *show),
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }

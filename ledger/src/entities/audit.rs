@@ -121,6 +121,14 @@ pub enum AuditAction {
     Refunded(u64, Currency),
     /// `RecordManualRefund` with the amount that was paid, in minor units.
     Repaid(u64, Currency),
+    SetFaceValues,
+    BarTickets,
+    UnbarTickets,
+    /// The picture of an open show, or that of its venue.
+    SetPicture,
+    /// With the show that has got the tickets.
+    MergeShows(crate::id::ShowId),
+    LiftMerge,
 }
 
 impl Operation {
@@ -211,6 +219,12 @@ impl AuditAction {
             AuditAction::CorrectReceipts => "correct_receipts",
             AuditAction::SetBankAccount => "set_bank_account",
             AuditAction::RecordBankMoney => "record_bank_money",
+            AuditAction::SetFaceValues => "set_face_values",
+            AuditAction::BarTickets => "withdraw_tickets",
+            AuditAction::UnbarTickets => "allow_tickets",
+            AuditAction::SetPicture => "set_picture",
+            AuditAction::MergeShows(_) => "merge_shows",
+            AuditAction::LiftMerge => "lift_merge",
         }
     }
 }

@@ -31,6 +31,7 @@ mod import_key;
 mod journal;
 mod keys;
 mod language;
+mod listings;
 mod money_back;
 mod order;
 mod organiser;
@@ -64,7 +65,7 @@ mod test_email;
 mod ticket;
 mod transfer;
 
-pub use crate::listing::{Listing, TicketChange, TicketDetails};
+pub use crate::listing::{Listing, Remarks, RemarksChange, TicketChange, TicketDetails};
 pub use accounts::{
     Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SessionFields, SignedIn, UnpaidHolds, User,
     UserFields,
@@ -104,6 +105,7 @@ pub use keys::{
     Webhook,
 };
 pub use language::Language;
+pub use listings::{FaceValues, Split, TicketGroup};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
 pub use money_back::{RequestedTicket, TicketAnswer};
 pub use order::{CancelReason, ExchangedTicket, Fence, Order, OrderFields, OrderLine, OrderStatus};

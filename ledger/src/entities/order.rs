@@ -166,6 +166,8 @@ tagged_fields! {
         16 => bank_transfer: super::bank_transfer::BankTransfer, since Feature::BankTransfers.since();
         /// It was never paid, and its till counts neither it nor its tickets.
         17 => left_till: (), since Feature::UnpaidTills.since();
+        /// Like `unseen`, for notes and face values. Never empty.
+        20 => unseen_remarks: Vec<crate::listing::RemarksChange>, since Feature::Listings.since();
     }
 }
 

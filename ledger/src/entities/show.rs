@@ -155,7 +155,7 @@ pub struct Show {
     /// The tickets of an open show, including those that cannot be bought any more. An organised show counts in its
     /// categories. [`query::availability`](crate::query::availability) has the numbers for buyers, for both kinds.
     pub stock: Stock,
-    /// The show's version when its picture was set, if it has one.
+    /// The show's version when its picture was set, if it has one. For an open show it is that time.
     pub picture_version: Option<u64>,
     pub moved: Option<Move>,
     /// When the holders are reminded. `None` for a draft, after the reminder, and if it was too late for one.
@@ -188,13 +188,16 @@ tagged_fields! {
         /// The most standing tickets on one day.
         3 => capacity: u32, since Feature::DayTickets.since();
         4 => bank_transfer: super::bank_transfer::BankTerms, since Feature::BankTransfers.since();
+        /// The open show into which an operator has merged this open show.
+        8 => merged_into: ShowId, since Feature::Listings.since();
     }
 }
 
 impl Show {
     /// Returns whether lists and searches contain the show.
     pub fn is_listed(&self) -> bool {
-        self.status == ShowStatus::Published && (self.organiser.is_some() || self.stock.live() > 0)
+        let has_tickets = self.stock.live() > 0 && self.tagged.merged_into.is_none();
+        self.status == ShowStatus::Published && (self.organiser.is_some() || has_tickets)
     }
 
     pub fn tax_rate(&self) -> TaxRate {

@@ -124,6 +124,16 @@ tagged_fields! {
         6 => awaits_transfer: (), since Feature::BankTransfers.since();
         /// Present if it was an add-on with a limit for each buyer when it was last locked or sold. No command has it.
         7 => limited_add_on: (), since Feature::AddOnRules.since();
+        /// Such as "Restricted view". Only a loose ticket has it, or one of the next four.
+        8 => note: String, since Feature::Listings.since();
+        /// The price that its issuer has asked, in minor units.
+        9 => face_value_minor: u64, since Feature::Listings.since();
+        /// Present if it was listed together with others. No command has it.
+        10 => group: Box<super::TicketGroup>, since Feature::Listings.since();
+        /// The reason for which an operator has withdrawn it. No command has it.
+        11 => barred: String, since Feature::Listings.since();
+        /// The show from which a merge has taken it after its sale, if its seller sends it. No command has it.
+        12 => merged_from: ShowId, since Feature::Listings.since();
     }
 }
 

@@ -14,6 +14,7 @@ pub(crate) mod expected;
 pub(crate) mod history;
 pub(crate) mod idempotency;
 mod key_scope;
+pub(crate) mod listings;
 pub(crate) mod orders;
 pub(crate) mod organisers;
 pub(crate) mod payments;

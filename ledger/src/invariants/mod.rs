@@ -29,6 +29,7 @@ mod cluster;
 mod discounts;
 mod door;
 mod indexes;
+mod listings;
 mod organisers;
 mod payouts;
 mod record;

@@ -212,6 +212,11 @@ impl<S: Read> Scan<'_, S> {
         if show.is_cancelled() {
             self.check_cancelled(id, show)?;
         }
+        for size in [PictureSize::Large, PictureSize::Small].into_iter().filter(|_| show.picture_version.is_some()) {
+            self.state.row_required::<Picture>(Table::Pictures, &keys::picture(id, size))?;
+            *self.indexed.entry(Table::Pictures).or_default() += 1;
+        }
+        self.check_merged_show(id, show)?;
         let Some(organiser) = show.organiser else { return Ok(()) };
         *self.recount.organisers.entry(organiser).or_default() += 1;
         let owner = show.stored_production.map(|it| *self.recount.productions.entry(it).or_insert(organiser));
@@ -219,10 +224,6 @@ impl<S: Read> Scan<'_, S> {
             format!("show {id} of {organiser} is in a production of {owner:?}")
         });
         self.check_versions(id.0, show.version, &[])?;
-        for size in [PictureSize::Large, PictureSize::Small].into_iter().filter(|_| show.picture_version.is_some()) {
-            self.state.row_required::<Picture>(Table::Pictures, &keys::picture(id, size))?;
-            *self.indexed.entry(Table::Pictures).or_default() += 1;
-        }
         let mut seats = 0;
         for number in 0..show.segments {
             seats += self.check_segment(id, number)?;

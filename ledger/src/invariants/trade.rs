@@ -19,6 +19,7 @@ impl<S: Read> Scan<'_, S> {
         self.check_holding(id, ticket)?;
         self.check_line(id, ticket)?;
         self.check_custody(id, ticket)?;
+        self.check_listing(id, ticket)?;
         self.check_ticket_in_show(id, ticket)?;
         self.check_ticket_at_door(id, ticket)?;
         let watchers = self.count(Table::Watchers, key)?;

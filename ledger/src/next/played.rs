@@ -34,6 +34,11 @@ crate::tagged_fields! {
         5 => days: crate::entities::Days, since crate::version::Feature::DayTickets.since();
         6 => awaits_transfer: (), since crate::version::Feature::BankTransfers.since();
         7 => limited_add_on: (), since crate::version::Feature::AddOnRules.since();
+        8 => note: String, since crate::version::Feature::Listings.since();
+        9 => face_value_minor: u64, since crate::version::Feature::Listings.since();
+        10 => group: Box<crate::entities::TicketGroup>, since crate::version::Feature::Listings.since();
+        11 => barred: String, since crate::version::Feature::Listings.since();
+        12 => merged_from: crate::id::ShowId, since crate::version::Feature::Listings.since();
         65_535 => locks: u32, since VERSION;
     }
 }
@@ -47,30 +52,36 @@ impl Ticket {
     }
 }
 
-impl Versioned for Ticket {
-    fn write(&self, version: Version, bytes: &mut Vec<u8>) {
-        let TicketFields { sent_by_seller, discount, days, awaits_transfer, limited_add_on } = self.tagged;
-        let fields = NextTicketFields {
-            sent_by_seller,
-            discount,
-            days,
-            awaits_transfer,
-            limited_add_on,
-            locks: (version >= VERSION).then_some(self.locks),
-        };
-        tagged::write_row(bytes, &fields, |bytes| self.write_shipped(version, bytes));
-    }
+/// Implements the row's forms, for the names of all shipped fields.
+macro_rules! with_locks {
+    ($($field:ident),+) => {
+        impl Versioned for Ticket {
+            fn write(&self, version: Version, bytes: &mut Vec<u8>) {
+                let TicketFields { $($field),+ } = self.tagged.clone();
+                let fields = NextTicketFields { $($field,)+ locks: (version >= VERSION).then_some(self.locks) };
+                tagged::write_row(bytes, &fields, |bytes| self.write_shipped(version, bytes));
+            }
 
-    fn read(bytes: &[u8]) -> Result<Ticket, CodecError> {
-        let (ticket, NextTicketFields { sent_by_seller, discount, days, awaits_transfer, limited_add_on, locks }) =
-            tagged::read_row(bytes, Ticket::read_shipped)?;
-        Ok(Ticket {
-            locks: locks.unwrap_or(0),
-            tagged: TicketFields { sent_by_seller, discount, days, awaits_transfer, limited_add_on },
-            ..ticket
-        })
-    }
+            fn read(bytes: &[u8]) -> Result<Ticket, CodecError> {
+                let (ticket, NextTicketFields { $($field,)+ locks }) = tagged::read_row(bytes, Ticket::read_shipped)?;
+                Ok(Ticket { locks: locks.unwrap_or(0), tagged: TicketFields { $($field),+ }, ..ticket })
+            }
+        }
+    };
 }
+
+with_locks!(
+    sent_by_seller,
+    discount,
+    days,
+    awaits_transfer,
+    limited_add_on,
+    note,
+    face_value_minor,
+    group,
+    barred,
+    merged_from
+);
 
 /// `ForgetLocks`: resets the count of a ticket's locks.
 pub(crate) fn forget_locks<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId) -> Decided {

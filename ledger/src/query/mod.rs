@@ -29,7 +29,9 @@ mod group_seats;
 mod guests;
 mod imported;
 mod links;
+mod listings;
 mod lost_charges;
+mod merges;
 mod old_prices;
 mod operators;
 mod orders;
@@ -100,9 +102,11 @@ pub use links::{
     findable_orders, guests_to_find, has_asked_for_tickets, is_readdressed_after, linked_session,
     namesakes_orders_before, of_session, orders_addressed_before, orders_before, orders_named,
 };
+pub use listings::{listing, listing_quantities, sells_alone};
 pub use lost_charges::{
     WATCHED_CHARGES_MAX, last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled, watched_lost_charges,
 };
+pub use merges::{MergeEffect, check_merge, merge_effect, merge_target, similar_shows};
 pub use old_prices::possible_concessions;
 pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,

@@ -393,6 +393,8 @@ tables! {
     ShopSettings = 133,
     /// `()` → [`PreferredLeaders`](crate::entities::PreferredLeaders), while there are any. At most one row.
     PreferredLeaders = 134,
+    /// `()` → [`FaceValues`](crate::entities::FaceValues). At most one row. Since version 12 of the cluster.
+    FaceValues = 139,
     /// provider, its id of an account → seller, also for former accounts. Since version 9, like the next six.
     PayoutAccountOwners = 249,
     /// provider, its id of a transfer → the amount that is booked as reversed.

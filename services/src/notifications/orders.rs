@@ -10,6 +10,8 @@ use holdfast_events::wire::types::OrderStatus;
 use holdfast_language::t;
 use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_model::amounts::price;
+use holdfast_model::labels::in_one_line;
+use holdfast_model::listings::remarks_label;
 use holdfast_model::orders::OrderView;
 use holdfast_model::tickets::TicketView;
 use holdfast_model::times::ms;
@@ -53,13 +55,13 @@ pub(super) struct Sending {
     pub(super) is_off: bool,
 }
 
-/// Lists tickets with the text of their price. Each show is named once.
-fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) -> Purchase {
+/// Lists tickets with the texts of their price, and of their note and face value. Each show is named once.
+fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String, String)>) -> Purchase {
     let (mut groups, mut first) = (Vec::<Group>::new(), None);
-    for (id, details, price) in tickets {
+    for (id, details, price, remarks) in tickets {
         first.get_or_insert_with(|| details.event_and_day());
         let code_of = (!details.seat.is_sent_by_seller()).then_some(id);
-        let line = EmailLine { title: details.short_name(), price, code_of };
+        let line = EmailLine { title: in_one_line(&[details.short_name(), remarks]), price, code_of };
         let mut own = Group::of(details);
         match groups.iter_mut().find(|group| group.is_same_show(&own)) {
             Some(group) => group.add(line, details),
@@ -89,7 +91,7 @@ pub(super) async fn unpriced(api: &Signed, ids: &[TicketId]) -> Result<Option<Pu
         views.extend(read_ticket(api, *id).await?.map(|view| (*id, view.details(), view)));
     }
     let is_free = views.iter().all(|(.., view)| view.price.minor(view.currency) == Some(0));
-    let purchase = listed(views.iter().map(|(id, details, _)| (*id, details, String::new())));
+    let purchase = listed(views.iter().map(|(id, details, _)| (*id, details, String::new(), String::new())));
     let sellers = views.iter().map(|(.., view)| view.user_id).collect();
     Ok((!views.is_empty()).then_some(Purchase { is_free, sellers, ..purchase }))
 }
@@ -140,7 +142,10 @@ impl Order {
     }
 
     fn priced(&self, tickets: &[&Ticket], total: Price) -> Purchase {
-        let lines = tickets.iter().map(|ticket| (ticket.id, &ticket.details, price(ticket.price, self.currency)));
+        let remarks = |id| self.view.tickets.iter().find(|line| line.id == id).map(|line| self.line_remarks(line));
+        let lines = tickets
+            .iter()
+            .map(|it| (it.id, &it.details, price(it.price, self.currency), remarks(it.id).unwrap_or_default()));
         let (is_free, total) = (self.is_issued() || total.minor(self.currency) == Some(0), price(total, self.currency));
         // A refund of money may name no tickets.
         let of_sellers =
@@ -253,9 +258,13 @@ fn as_ordered(ticket: &TicketView<'static>, title: &str) -> Details {
     }
 }
 
-/// Returns a ticket with its price, for a recipient who has not ordered it.
-pub(super) fn on_sale(ticket: &TicketView<'static>) -> Purchase {
-    listed([(ticket.id, &ticket.details(), price(ticket.price, ticket.currency))].into_iter())
+/// Returns tickets with their prices, for a recipient who has not ordered them.
+pub(super) fn offered(tickets: &[&TicketView<'static>]) -> Purchase {
+    let details: Vec<Details> = tickets.iter().map(|ticket| ticket.details()).collect();
+    listed(tickets.iter().zip(&details).map(|(it, details)| {
+        let remarks = remarks_label(it.note.as_deref(), it.face_value, it.currency);
+        (it.id, details, price(it.price, it.currency), remarks)
+    }))
 }
 
 pub(super) async fn read_ticket(api: &Signed, id: TicketId) -> Result<Option<TicketView<'static>>, HandlerError> {

@@ -16,9 +16,10 @@ use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
 /// The actions whose names do not say what was done.
-const VERBS: [(&str, &str); 58] = [
+const VERBS: [(&str, &str); 64] = [
     ("adjust_balance", "Adjusted a balance"),
     ("admit_ticket", "Let a holder in"),
+    ("allow_tickets", "Allowed tickets again"),
     ("approve_refunds", "Approved waiting refunds"),
     ("ban_user", "Banned"),
     ("cancel_show", "Cancelled the event"),
@@ -34,7 +35,9 @@ const VERBS: [(&str, &str); 58] = [
     ("exchange_tickets", "Exchanged tickets"),
     ("invite_staff", "Invited staff"),
     ("join_staff", "Joined the staff"),
+    ("lift_merge", "Lifted the redirect of a merged event"),
     ("mark_sent", "Marked tickets as sent"),
+    ("merge_shows", "Merged the event into another"),
     ("message_buyers", "Wrote to the buyers"),
     ("move_show", "Moved the event"),
     ("put_profile", "Changed the profile"),
@@ -63,8 +66,10 @@ const VERBS: [(&str, &str); 58] = [
     ("set_bootstrap_token", "Set the first operator’s token"),
     ("set_branding", "Changed the name, logo or colour"),
     ("set_deployment", "Changed the provider or broker"),
+    ("set_face_values", "Changed the rule for face values"),
     ("set_organiser", "Set the organiser’s rights"),
     ("set_payout_policy", "Changed the rules of payouts"),
+    ("set_picture", "Changed a picture"),
     ("set_policy", "Changed the rules of the sale"),
     ("set_roles", "Set the roles"),
     ("set_room_ceiling", "Set the ceiling of waiting rooms"),
@@ -73,6 +78,7 @@ const VERBS: [(&str, &str); 58] = [
     ("settle_lost_charge", "Settled a lost charge"),
     ("settle_overpayment", "Settled an overpayment"),
     ("unban_user", "Lifted the ban"),
+    ("withdraw_tickets", "Withdrew tickets"),
     ("undo_admission", "Undid a scan"),
     ("withdraw_claim", "Withdrew a refund"),
 ];
@@ -140,6 +146,7 @@ fn whom(row: &AuditView) -> Party {
         "cluster" => Party::named("The shop"),
         "user" => Party::user(id, name),
         "order" => page(&format!("Order {}", order_number(id)), "/operator/orders"),
+        "show" if row.action == "merge_shows" => page(name.unwrap_or("An event"), "/operator/shows"),
         "show" => name.map_or_else(|| Party::named("A deleted draft"), |name| page(name, "/shows")),
         "ticket" => page(name.unwrap_or("A ticket"), "/tickets"),
         kind => Party::named(format!("{kind} {id}")),

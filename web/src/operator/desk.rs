@@ -102,6 +102,10 @@ impl OperatorLayout {
             "transfer" => "The transfer is requested.",
             "saved" => "Your changes are saved.",
             "removed" => "The webhook is removed.",
+            "withdraw" => "The seller is told. A ticket that a buyer holds goes off sale when its lock ends.",
+            "allow" => "The seller is told, and can put the tickets on sale again.",
+            "merged" => "The events are merged, and the buyers of the tickets that have moved are told.",
+            "lifted" => "The event has its own page again, and takes tickets.",
             _ => "",
         };
         let is_admin = visit.viewer.as_ref().is_some_and(Viewer::is_admin);

@@ -9,7 +9,10 @@ mod cluster;
 mod desk;
 mod go_live;
 mod health;
+mod listings;
 mod lost_charges;
+mod merges;
+mod open_shows;
 mod orders;
 mod overview;
 mod owed;
@@ -60,6 +63,8 @@ pub fn routes() -> PageRoutes {
         .page("/operator/invariants", Load::Exempt, health::invariants)
         .form("/operator/invariants", "", Load::Exempt, health::check)
         .page("/operator/audit", Load::Exempt, audit::show)
+        .merge(listings::routes())
+        .merge(open_shows::routes())
         .merge(payouts::routes())
         .merge(statement::routes())
         .page("/operator/sellers", Load::Exempt, sellers::show)

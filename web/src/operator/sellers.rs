@@ -2,6 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_model::listings::FaceValuesName;
 use holdfast_model::operator::go_live::SellerAccountView;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};
@@ -10,6 +11,7 @@ use super::desk::{ListQuery, OperatorLayout, ROWS, done};
 use super::users::User;
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
+use crate::seller::selling::remarks;
 use crate::ui::brand::Brand;
 use crate::ui::cache::Cached;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -25,6 +27,8 @@ struct SellersPage {
     desk: OperatorLayout,
     /// `anybody`, `events` if only organisers need an approval, or `approved`.
     policy: &'static str,
+    /// `None` until tickets can have a face value.
+    face_values: Option<FaceValuesName>,
     accounts: Vec<SellerAccountView>,
     next: Option<String>,
     /// The form that approves an account by its address.
@@ -43,7 +47,12 @@ impl SellersPage {
         let asked = query(&[("limit", ROWS), ("cursor", &ListQuery::of(uri).cursor)]);
         let response = visit.api.get(format!("/api/operator/organisers{asked}")).send().await?;
         let next = response.next_cursor().map(|cursor| format!("/operator/sellers{}", query(&[("cursor", &cursor)])));
-        Ok(SellersPage { chrome, desk, policy, accounts: response.json()?, next, form_state: FormState::default() })
+        let (accounts, face_values) = (response.json()?, remarks::face_values(visit).await);
+        Ok(SellersPage { chrome, desk, policy, face_values, accounts, next, form_state: FormState::default() })
+    }
+
+    fn has_face_values(&self, rule: &str) -> bool {
+        json!(self.face_values) == rule
     }
 
     fn is(&self, policy: &str) -> bool {
@@ -60,7 +69,12 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     ok(&SellersPage::read(&visit, &uri).await?)
 }
 
-async fn settled(visit: &Visit, uri: &Uri, form: &Form, what: Result<&str, PageError>) -> Result<Response, PageError> {
+pub(super) async fn settled(
+    visit: &Visit,
+    uri: &Uri,
+    form: &Form,
+    what: Result<&str, PageError>,
+) -> Result<Response, PageError> {
     match what {
         Ok(what) => done("/operator/sellers", what),
         Err(error) if error.is_correctable() => page(

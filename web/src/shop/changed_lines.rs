@@ -2,8 +2,9 @@
 
 use holdfast_language::t;
 use holdfast_model::labels::in_one_line;
+use holdfast_model::listings::remarks_label;
 
-use crate::ui::views::{Line, Seat};
+use crate::ui::views::{Line, Order, Seat};
 
 #[derive(PartialEq)]
 pub struct ChangedLine {
@@ -17,8 +18,14 @@ fn event_of(seat: &Seat) -> String {
     in_one_line(&[seat.event_beside(""), seat.starts().map(|starts| starts.text).unwrap_or_default()])
 }
 
-fn change_of(line: &Line) -> Option<ChangedLine> {
+fn change_of(order: &Order, line: &Line) -> Option<ChangedLine> {
     let was = line.was.as_ref()?;
+    if let Some(were) = &line.remarks_were {
+        let remarks = remarks_label(were.note.as_deref(), were.face_value, order.currency);
+        let before = in_one_line(&[was.seat.in_full(&was.title), remarks]);
+        let after = in_one_line(&[line.seat.in_full(&line.title), order.line_remarks(line)]);
+        return Some(ChangedLine { heading: t!("order-ticket-changed-since-chose"), before, after });
+    }
     let (before, after) = (event_of(&was.seat), event_of(&line.seat));
     // The title of a category's ticket follows the name of its show.
     let has_same_title = line.category.category_id.is_some() || was.title == line.title;
@@ -30,9 +37,9 @@ fn change_of(line: &Line) -> Option<ChangedLine> {
 }
 
 /// Returns each change once, so that a move of the event is not repeated for each of its tickets.
-pub fn distinct(lines: &[Line]) -> Vec<ChangedLine> {
+pub fn distinct(order: &Order) -> Vec<ChangedLine> {
     let mut changes = Vec::new();
-    for change in lines.iter().filter_map(change_of) {
+    for change in order.tickets.iter().filter_map(|line| change_of(order, line)) {
         if !changes.contains(&change) {
             changes.push(change);
         }

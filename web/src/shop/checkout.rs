@@ -14,7 +14,7 @@ use crate::ui::visit::Visit;
 pub struct Item {
     /// `Stalls, row C, seats 11–12`
     pub name: String,
-    /// `2 × €58.00`, and their discount.
+    /// `2 × €58.00`, and their discount, note and face value.
     pub each: String,
     pub total: String,
 }
@@ -84,14 +84,14 @@ fn items(order: &Order) -> Vec<Item> {
     let minor = |line: &Line| line.price.minor(order.currency).unwrap_or_default();
     let is_alike = |one: &Line, other: &Line| {
         let key = |line: &Line| (line.seat.section.clone(), line.seat.row.clone(), line.kind(), minor(line));
-        key(one) == key(other) && one.discount == other.discount
+        key(one) == key(other) && one.discount == other.discount && order.line_remarks(one) == order.line_remarks(other)
     };
     let item = |lines: &[Line]| {
         let (first, count) = (&lines[0], lines.len() as u64);
         let each = format!("{count} × {}", money::price(minor(first), order.currency.code()));
         Item {
             name: row_label(lines),
-            each: in_one_line(&[each, first.discount_label()]),
+            each: in_one_line(&[each, first.discount_label(), order.line_remarks(first)]),
             total: money::of_minor(minor(first).saturating_mul(count), order.currency.code()),
         }
     };

@@ -29,6 +29,7 @@ pub mod shows;
 pub mod sign;
 mod test_cards;
 pub mod tickets;
+mod together;
 
 use crate::ui::routes::{Load, PageRoutes};
 

@@ -114,7 +114,7 @@ impl OrderPage {
     }
 
     fn changed_lines(&self) -> Vec<ChangedLine> {
-        changed_lines::distinct(&self.order.tickets)
+        changed_lines::distinct(&self.order)
     }
 
     /// Returns whether the checkout shows the bank transfer in place of the cards.

@@ -14,8 +14,8 @@ use crate::ui::chrome::{Chrome, ok};
 use crate::ui::form::{Form, FormState};
 use crate::ui::visit::{Visit, go, safe_next, sign_in_to};
 
-/// The fields of the buttons' forms: the key, and the price that was shown.
-const BUTTON: [&str; 2] = ["key", "price"];
+/// The fields of the buttons' forms: the key, and the price that was shown, or several tickets with theirs.
+const BUTTON: [&str; 3] = ["key", "price", "seats"];
 
 /// The page whose button was pressed.
 pub enum Origin {

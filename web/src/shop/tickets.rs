@@ -11,7 +11,9 @@ use http::{StatusCode, Uri};
 use serde_json::{Value, json};
 
 use super::own_order::own_order;
+use super::shows::groups::order_of;
 use super::sign::{self, Origin, PendingAction};
+use super::together::Together;
 use super::{guest, nearest};
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
@@ -37,6 +39,7 @@ struct TicketPage {
     mine: bool,
     /// It is a free seat that needs a code, or may have a better price on its event's page.
     has_price_rules: bool,
+    together: Together,
     /// The visitor's own order that holds or has bought it.
     order: Option<Order>,
     place: Option<Place>,
@@ -115,6 +118,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
     Ok(TicketPage {
         chrome: Chrome::new(visit, "home"),
         has_price_rules,
+        together: Together::of(visit, &ticket).await,
         ticket,
         alert,
         notice,
@@ -141,7 +145,7 @@ struct PriceChangedPage {
     key: String,
 }
 
-/// `POST /tickets/{id}/buy`: locks the ticket at the price that was shown.
+/// `POST /tickets/{id}/buy`: locks the ticket, or a group of its listing, at the price that was shown.
 pub async fn buy(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
     if let Some(error) = guest::lost_tickets(&visit, std::slice::from_ref(&id)).await {
         return rejected(&visit, &id, &error).await.into_response();
@@ -155,13 +159,17 @@ pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, Page
         return sign::before(&visit, visit.page(), PendingAction::new(Origin::Ticket(id), &form));
     }
     visit.buyer()?;
-    let body = json!({ "ticketId": id, "price": form.get("price") });
+    let seats = form.get("seats");
+    let body = if seats.is_empty() { json!({ "ticketId": id, "price": form.get("price") }) } else { order_of(seats) };
     let error = match super::placing::adding(&visit, "/api/orders", body, form.get("key")).await {
         Ok(placed) => return Ok(placed.lead_on(|_| "")),
         Err(error) => error,
     };
     match error.code() {
-        "price_changed" => price_changed(&visit, &id, &form, &error).await,
+        "price_changed" if seats.is_empty() => price_changed(&visit, &id, &form, &error).await,
+        "price_changed" => {
+            page(error.status, &found(&visit, &id, t!("event-price-changed-meanwhile-nothing-held").into(), "").await?)
+        }
         _ if error.is_correctable() => rejected(&visit, &id, &error).await,
         _ => Err(error),
     }

@@ -13,6 +13,9 @@ pub fn refusal_message(error: &PageError) -> String {
     if let Some(count) = error.member_as::<u32>("together") {
         return t!("event-only-count-left-together", count);
     }
+    if let Some(quantities) = error.member_as::<Vec<u32>>("quantities") {
+        return t!("listing-sold-only-in-quantities", quantities = super::views::quantities_label(&quantities));
+    }
     let known = message_of(error.code()).map(str::to_string);
     known.unwrap_or_else(|| holdfast_language::sentence(error.message()))
 }

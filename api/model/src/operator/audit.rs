@@ -58,6 +58,9 @@ pub struct AuditValues {
     pub amount: Option<Price>,
     #[schema(value_type = Option<CurrencyCode>)]
     pub currency: Option<Currency>,
+    /// For `merge_shows`: the show that has got the tickets.
+    #[schema(value_type = Option<holdfast_events::wire::shapes::EntityId>)]
+    pub into_show_id: Option<holdfast_ledger::id::ShowId>,
 }
 
 /// The result of a scan.

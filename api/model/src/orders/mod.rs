@@ -77,6 +77,13 @@ pub struct LineView<'a> {
     /// The ticket as its buyer saw it, if its show, date or seat has changed during the lock. The next payment is then
     /// rejected once with `ticket_changed`.
     pub was: Option<SeenTicket<'a>>,
+    /// What the seller of a loose ticket adds, such as `Restricted view`.
+    pub note: Option<Cow<'a, str>>,
+    #[serde(rename = "faceValue")]
+    pub face_value: Option<Price>,
+    /// The note and the face value as the buyer saw them, if either has changed during the lock. It comes with `was`.
+    #[serde(rename = "remarksWere")]
+    pub remarks_were: Option<crate::listings::RemarksView<'a>>,
     /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund,
     /// unless the ticket has `sentAt`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -169,6 +169,9 @@ pub struct ShowView<'a> {
     /// The open show to which a seller last moved one of this open show's tickets.
     #[schema(value_type = Option<EntityId>)]
     pub successor_id: Option<ShowId>,
+    /// The open show into which an operator has merged this one, which then sells nothing.
+    #[schema(value_type = Option<EntityId>)]
+    pub merged_into_id: Option<ShowId>,
     /// Omitted in lists.
     pub categories: Option<Vec<CategoryView<'a>>>,
     /// The sections of the seating plan, in its order. Only `GET` of one show has them.

@@ -7,6 +7,7 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::id::OrderId;
 use holdfast_model::line_category::LineCategory;
+use holdfast_model::listings::RemarksView;
 use holdfast_model::orders::{LineView, OrderView};
 use holdfast_model::seat::SeatView;
 use holdfast_model::seen_ticket::SeenTicket;
@@ -27,6 +28,10 @@ pub fn order_view<'a>(
 ) -> OrderView<'a> {
     let delivery = |ticket| order.delivery(ticket);
     let is_awaited = |ticket| order.awaited_deliveries().any(|it| it.ticket == ticket);
+    let amount = |minor| Price::new(minor, order.currency);
+    let unseen_remarks = |ticket| {
+        order.tagged.unseen_remarks.iter().flatten().find(|it| it.ticket == ticket && order.status.holds_tickets())
+    };
     let line = |line: &'a holdfast_ledger::entities::OrderLine| LineView {
         id: line.ticket,
         title: Cow::from(&line.title),
@@ -39,6 +44,9 @@ pub fn order_view<'a>(
         seat: SeatView::default(),
         category: LineCategory::default(),
         was: None,
+        note: details.ticket(line.ticket).and_then(|it| it.tagged.note.as_deref()).map(Cow::from),
+        face_value: details.ticket(line.ticket).and_then(|it| it.tagged.face_value_minor).map(amount),
+        remarks_were: unseen_remarks(line.ticket).map(|it| RemarksView::of(&it.before, order.currency)),
         changed_after_sale: false,
         custody: None,
         resale: false,

@@ -126,9 +126,9 @@ impl ShowBody<'_> {
         let tax_rate = tax_rate(filled(self.tax_rate), &mut errors).filter(|rate| *rate != TaxRate::ZERO);
         let capacity = self.capacity(&mut errors).flatten();
         let bank_transfer = self.bank_terms(None, &mut errors).flatten();
-        errors.settle(
-            currency.map(|currency| (date, currency, ShowFields { tax_rate, questions, capacity, bank_transfer })),
-        )
+        errors.settle(currency.map(|currency| {
+            (date, currency, ShowFields { tax_rate, questions, capacity, bank_transfer, merged_into: None })
+        }))
     }
 
     /// Returns this change of a show.

@@ -56,6 +56,11 @@ impl Search {
         (!words.is_empty()).then_some(Search { words })
     }
 
+    /// Returns its words, with a space between them.
+    pub fn text(&self) -> String {
+        self.words.join(" ")
+    }
+
     /// Returns the words that can only be meant as a part of a name, a venue or a section, the longest first.
     pub fn name_words(&self) -> Vec<&str> {
         let is_name = |word: &&str| word.chars().count() > INITIALS_MAX && !may_be_date(word);

@@ -1,7 +1,7 @@
 //! Shows: finding them, organising them, and buying from their stock.
 //!
 //! An organised show has categories and perhaps a seating plan. An open show is derived from the details of loose
-//! tickets, and is only read here. A draft exists for its organiser alone: everybody else gets 404.
+//! tickets, and gets only its pictures here. A draft exists for its organiser alone: everybody else gets 404.
 
 mod body;
 mod categories;
@@ -23,6 +23,7 @@ mod resale;
 mod seat_map;
 mod seats;
 mod sections;
+mod similar;
 mod tickets;
 pub mod transcode;
 mod venue_map;
@@ -31,6 +32,7 @@ mod visibility;
 mod waiting_list;
 
 pub use details::{Detailed, show};
+pub use view::{StockedShow, show_view};
 pub use visibility::{as_seen_by, visible, visible_ticket};
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
@@ -40,6 +42,7 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(list::list), Need::SellOrRead, Load::Look)
         .errors(&["shows_not_ready"])
+        .route(routes!(similar::similar_shows), Need::SellOrRead, Load::Look)
         .route(routes!(details::create), Need::Sell, Load::Begin)
         .errors(&["bank_transfers_not_permitted organiser_not_approved show_exists too_many_shows", PRODUCTIONS])
         .route(routes!(details::show), Need::SellOrRead, Load::Look)
@@ -102,6 +105,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["above_max_price all_held category_not_found no_adjacent_seats price_not_available sold_out"])
         .errors(&["managed_by_show price_changed ticket_not_found ticket_reserved ticket_reserved_by_you ticket_sold"])
         .errors(&["currencies_differ price_too_small resale_forbidden ticket_withdrawn", LOCKS, PASSES])
+        .errors(&["show_merged split_not_allowed"])
         .route(routes!(waiting_list::join), Need::Buy, Load::Begin)
         .errors(&["no_adjacent_seats"])
         .errors(&["add_on_limit buyer_limit cooling_down own_ticket price_not_available sale_ended sale_not_started"])

@@ -1,4 +1,4 @@
-//! The picture of an organised show.
+//! The picture of a show.
 
 use axum::body::Body;
 use axum::extract::State;
@@ -17,7 +17,7 @@ use utoipa::IntoParams;
 use super::details::changed;
 use super::productions::{AllDatesQuery, coming_dates};
 use super::transcode::{UPLOAD_BYTES_MAX, transcode};
-use super::visibility::{found, own_show, visible};
+use super::visibility::{found, pictured_show, visible};
 use crate::app::{App, Ledger};
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Limited, PathText, PathTexts, QueryOf, body, idempotency};
@@ -30,7 +30,7 @@ use crate::wire::shapes::{File, IdempotencyParam};
 pub(super) const ROWS_PER_PICTURE: usize = 2_000;
 
 /// `PUT /api/shows/:id/picture`: sets the show's picture from a file of up to 5 MiB and 25 megapixels. It is
-/// fitted whole into 16:9.
+/// fitted whole into 16:9. An operator sets that of an open show.
 #[utoipa::path(
     put, path = "/api/shows/{id}/picture", tag = "shows", security(("session" = [])),
     params(AllDatesQuery, IdempotencyParam),
@@ -50,7 +50,7 @@ pub async fn put(
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let upload = body::read(upload, UPLOAD_BYTES_MAX).await?;
-    let show = own_show(&app, &caller, id).await?;
+    let show = pictured_show(&app, &caller, id).await?;
     limited.bulk_rows(&app, &caller, ROWS_PER_PICTURE).await?;
     let picture = app.file_workers.run(Some(caller.signed_in.user), move || transcode(&upload)).await??;
     if query.is_set() {
@@ -76,7 +76,7 @@ pub async fn remove(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
-    let show = own_show(&app, &caller, id).await?;
+    let show = pictured_show(&app, &caller, id).await?;
     if query.is_set() {
         put_on_other_dates(&app, (&caller, limited), (id, &show), None).await?;
     }

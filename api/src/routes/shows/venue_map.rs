@@ -23,7 +23,7 @@ use super::plan::stock::{ShowStock, number_of};
 use super::productions::coming_dates;
 use super::seats::place_seats;
 use super::transcode::{UPLOAD_BYTES_MAX, venue_picture};
-use super::visibility::{found, own_show, visible};
+use super::visibility::{found, own_show, pictured_show, visible};
 use crate::app::{App, Ledger};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::{Caller, Identity};
@@ -88,6 +88,10 @@ async fn show(
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
     let seen = found(app.read(freshness, |state| visible(state, id, identity.caller())).await?)?;
+    if seen.value.organiser.is_none() {
+        // An open show has no version to cache its map under.
+        return Ok(json(StatusCode::OK, &read_map(&app, id, &seen.value).await?, seen.index));
+    }
     // New positions and a new picture raise the version. Seats come with segments, and go with a category.
     let key = format!("{id} {} {} {}", seen.value.version, seen.value.segments, seen.value.past.categories_deleted);
     let map = match app.venue_maps.get(&key) {
@@ -142,7 +146,7 @@ async fn save(app: &App, caller: &Caller, id: ShowId, venue: Option<VenuePicture
 }
 
 /// `PUT /api/shows/:id/map/picture`: sets the picture of the venue from a file of up to 5 MiB and 25 megapixels. Buyers
-/// see it whole, beside the list of sections.
+/// see it whole, beside the list of sections. An operator sets that of an open show.
 #[utoipa::path(
     put, path = "/api/shows/{id}/map/picture", tag = "shows", security(("session" = [])),
     request_body(content(
@@ -160,7 +164,7 @@ async fn put_picture(
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let upload = body::read(upload, UPLOAD_BYTES_MAX).await?;
-    own_show(&app, &caller, id).await?;
+    pictured_show(&app, &caller, id).await?;
     precondition::check_untagged(&headers)?;
     limited.bulk_rows(&app, &caller, ROWS_PER_PICTURE).await?;
     let venue = app.file_workers.run(Some(caller.signed_in.user), move || venue_picture(&upload)).await??;
@@ -179,7 +183,7 @@ async fn remove_picture(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
-    own_show(&app, &caller, id).await?;
+    pictured_show(&app, &caller, id).await?;
     precondition::check_untagged(&headers)?;
     Ok(no_content(save(&app, &caller, id, None).await?))
 }

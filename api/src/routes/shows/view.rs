@@ -105,6 +105,7 @@ pub fn show_view<'a>(stocked: &'a StockedShow) -> ShowView<'a> {
         hidden_questions: Vec::new(),
         picture: show.picture_version.map(|version| picture_paths(*id, version)),
         successor_id: show.successor,
+        merged_into_id: show.tagged.merged_into,
         categories: None,
         sections: None,
         other_dates: None,

@@ -76,3 +76,16 @@ pub async fn own_show(app: &App, caller: &Caller, id: ShowId) -> Result<Show, Ap
     let seen = found(app.read(Consistency::Linearizable, read).await?)?;
     seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))
 }
+
+/// Like [`own_show`], for a change of a picture. An operator makes that for an open show.
+pub async fn pictured_show(app: &App, caller: &Caller, id: ShowId) -> Result<Show, ApiError> {
+    let read = |state: &Ledger| {
+        let is_operator = !caller.is_program()
+            && query::user(state, caller.signed_in.user)?.is_some_and(|user| user.roles.operator_admin);
+        if is_operator { query::show(state, id) } else { Ok(None) }
+    };
+    match app.read(Consistency::Linearizable, read).await?.value.filter(|show| show.organiser.is_none()) {
+        Some(show) => Ok(show),
+        None => own_show(app, caller, id).await,
+    }
+}

@@ -2,12 +2,13 @@
 
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{DetailsEdit, NewTicket, TicketEdit, TimingEdit};
-use holdfast_ledger::entities::TicketDetails;
+use holdfast_ledger::entities::{Remarks, TicketDetails, TicketFields};
 use holdfast_ledger::limits::{EXTERNAL_ID_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX};
 use holdfast_ledger::money::{Currency, Decimal};
 use holdfast_model::payouts::DeliveryName;
 
 use super::price::{self, BAD_PRICE, BAD_PRICE_EDIT};
+use super::remarks;
 use super::timing::TimeMembers;
 use crate::extract::change::change_schema;
 use crate::wire::fields::{self, FieldErrors, Raw, changed, request};
@@ -45,11 +46,17 @@ request! {
         sells_after_start: Change<bool>,
         /// Default: `code`. It is fixed while a buyer has the ticket.
         delivery: Option<DeliveryName>,
+        /// Up to 200 characters that buyers see with the offer, such as `Restricted view`. It is final once the ticket
+        /// is sold, like `faceValue`.
+        note: Change<String>,
+        /// The price that its issuer has asked. `GET /api/listing-policy` says whether the shop requires it.
+        face_value: Change<Amount>,
     }
     READ_ONLY = [
         "id", "userId", "version", "orderId", "status", "lineLength", "resaleOf", "resoldAs", "reservedUntil",
         "reservedForSeconds", "priceVersion", "detailsVersion", "nextPrice", "saleEnded", "refunded", "showId",
-        "categoryId", "days", "dayTimes", "sellerGone", "createdAt",
+        "categoryId", "days", "dayTimes", "sellerGone", "createdAt", "listing", "withdrawnByOperator",
+        "withdrawalReason",
     ];
 }
 
@@ -61,6 +68,14 @@ pub struct NewListing {
     pub new: NewTicket,
     pub timing: TimingEdit,
     pub delivery: Option<DeliveryName>,
+    /// The fields that the request names.
+    pub remarks: Remarks,
+}
+
+impl NewListing {
+    pub fn tagged(&self) -> TicketFields {
+        self.delivery.map(DeliveryName::fields).unwrap_or_default().with_remarks(self.remarks.clone())
+    }
 }
 
 impl TicketBody<'_> {
@@ -108,6 +123,8 @@ impl TicketBody<'_> {
             details: self.details(errors),
             timing: self.timing(errors),
             tagged: self.delivery(errors).map(DeliveryName::fields),
+            note: remarks::note(self.note, errors),
+            face_value_minor: remarks::face_value_minor(self.face_value, currency, errors),
             ..TicketEdit::default()
         }
     }
@@ -139,10 +156,17 @@ impl TicketBody<'_> {
         let details = self.details(&mut errors).applied(&TicketDetails::default());
         let timing = self.timing(&mut errors);
         let delivery = self.delivery(&mut errors);
+        let remarks = Remarks {
+            note: remarks::note(self.note, &mut errors).flatten(),
+            face_value_minor: remarks::face_value_minor(self.face_value, currency, &mut errors).flatten(),
+        };
         match (title, price, currency) {
-            (Some(title), Some(price), Some(currency)) if errors.is_empty() => {
-                Ok(NewListing { new: NewTicket { title, price, currency, external_id, details }, timing, delivery })
-            }
+            (Some(title), Some(price), Some(currency)) if errors.is_empty() => Ok(NewListing {
+                new: NewTicket { title, price, currency, external_id, details },
+                timing,
+                delivery,
+                remarks,
+            }),
             _ => Err(errors),
         }
     }

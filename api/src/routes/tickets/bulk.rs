@@ -7,12 +7,13 @@ use axum::response::Response;
 use futures_util::{StreamExt, stream};
 use holdfast_events::wire::convert;
 use holdfast_events::wire::types::TicketStatus;
-use holdfast_ledger::entities::{Permission, Ticket, Timing};
+use holdfast_ledger::entities::{Permission, Split, Ticket, Timing};
 use holdfast_ledger::id::TicketId;
-use holdfast_ledger::limits::BULK_TICKETS_MAX;
-use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::limits::{BULK_TICKETS_MAX, LISTING_TICKETS_MAX};
+use holdfast_ledger::outcome::{ListingRefusal, Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::listings::SplitName;
 use holdfast_model::statuses;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
@@ -93,6 +94,9 @@ pub struct BulkQuery {
     check: Option<bool>,
     /// `true`: updates existing tickets to match the request. They are found by their external id.
     update: Option<bool>,
+    /// Another value than `any` makes one listing of up to eight tickets, which sells only in such quantities. Its
+    /// tickets are created all or none, so one that is rejected fails the request.
+    split: Option<SplitName>,
 }
 
 /// `POST /api/tickets/bulk`: creates many tickets. The body is an array, and each ticket gets its own result, in the
@@ -118,13 +122,20 @@ pub async fn create_many(
     let read: Vec<Result<NewListing, FieldErrors>> =
         rows.iter().map(|row| listing_of(row).and_then(|listing| chargeable::new_listing(&app, listing))).collect();
     let good: Vec<NewListing> = read.iter().filter_map(|listing| listing.as_ref().ok().cloned()).collect();
+    let split = Split::from(query.split.unwrap_or_default());
+    if split != Split::Any && query.update == Some(true) {
+        return Err(ApiError::bad_field("split", "invalid", "An update changes single tickets, and makes no listing"));
+    }
+    if split != Split::Any && query.check != Some(true) && good.len() < rows.len() {
+        return Err(errors_of_all(read));
+    }
     let BulkResults { lines, index, replayed } = if query.check == Some(true) {
         checked(&app, &caller, &good).await?
     } else if good.is_empty() && !rows.is_empty() {
         // There is nothing to propose, but each line still gets its result.
         BulkResults { lines: Vec::new(), index: app.node.status().applied_index, replayed: false }
     } else {
-        created(&app, &caller, &headers, good, query.update == Some(true)).await?
+        created(&app, &caller, &headers, good, (split, query.update == Some(true))).await?
     };
     let mut lines = lines.into_iter();
     let lines = read.into_iter().map(|listing| match listing {
@@ -132,6 +143,20 @@ pub async fn create_many(
         Ok(_) => lines.next().expect("every good ticket has a result"),
     });
     Ok(marked(json(StatusCode::OK, &lines.collect::<Vec<_>>(), index), replayed))
+}
+
+/// Returns the errors of all tickets as one, with fields such as `[2].price`.
+fn errors_of_all(read: Vec<Result<NewListing, FieldErrors>>) -> ApiError {
+    let mut all = Vec::new();
+    for (at, errors) in
+        read.into_iter().enumerate().filter_map(|(at, it)| Some((at, it.err()?))).take(LISTING_TICKETS_MAX)
+    {
+        all.extend(errors.into_vec().into_iter().map(|error| {
+            let field = error.field.as_ref().map_or(format!("[{at}]"), |field| format!("[{at}].{field}"));
+            FieldError { field: Some(field.into()), ..error }
+        }));
+    }
+    ApiError::new(StatusCode::BAD_REQUEST, all)
 }
 
 /// The results of all valid tickets.
@@ -154,15 +179,20 @@ fn listing_of(row: &RawValue) -> Result<NewListing, FieldErrors> {
 async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<BulkResults, ApiError> {
     let seller = acting::workplace(app, caller, Permission::Shows, Consistency::Linearizable).await?;
     let find = |state: &Ledger| -> Result<Vec<_>, StoreError> {
+        let face_values = state.face_values()?;
         let known = |listing: &NewListing| match &listing.new.external_id {
             Some(external_id) => query::ticket_by_external_id(state, seller, external_id),
             None => Ok(None),
         };
         let with_seat = |listing: &NewListing| -> Result<_, StoreError> {
-            let details = &listing.new.details;
+            let (details, currency) = (&listing.new.details, listing.new.currency);
+            let price_minor = listing.new.price.to_minor(currency).unwrap_or_default();
+            let of_listing = face_values.check(price_minor, listing.remarks.face_value_minor, currency).err();
+            let merged = query::merge_target(state, details)?.map(|into| ListingRefusal::ShowMerged { into });
             let refusal = match (state.may_sell(seller)?, state.organised_rival(details)?) {
                 (false, _) => Some(Refusal::Organiser(holdfast_ledger::outcome::OrganiserRefusal::SellerNotApproved)),
                 (_, Some(show)) => Some(Refusal::ShowIsOrganised { show }),
+                _ if of_listing.is_some() || merged.is_some() => of_listing.or(merged).map(Refusal::from),
                 _ => query::ticket_at_seat(state, details)?
                     .map(|(other, ticket)| Refusal::SeatTaken { ticket: (ticket.seller == seller).then_some(other) }),
             };
@@ -199,9 +229,9 @@ async fn created(
     caller: &Caller,
     headers: &HeaderMap,
     good: Vec<NewListing>,
-    is_update: bool,
+    (split, is_update): (Split, bool),
 ) -> Result<BulkResults, ApiError> {
-    let done = creation::many(app, caller, headers, &good).await?;
+    let done = creation::many(app, caller, headers, &good, split).await?;
     let Reply::Tickets(results) = done.reply else { unreachable!("a bulk creation replies line by line") };
     let is_known = results.iter().any(|result| matches!(result, Ok((_, false))));
     let find = |state: &Ledger| -> Result<Vec<_>, StoreError> {

@@ -1,9 +1,8 @@
 //! Proposes the creation of tickets.
 
 use holdfast_ledger::command::{Command, TimingEdit};
-use holdfast_ledger::entities::Timing;
+use holdfast_ledger::entities::{Split, TicketFields, Timing};
 use holdfast_ledger::storage::codec;
-use holdfast_model::payouts::DeliveryName;
 use http::HeaderMap;
 
 use super::body::NewListing;
@@ -14,10 +13,11 @@ use crate::wire::error::ApiError;
 
 /// Creates one ticket.
 pub async fn one(app: &App, caller: &Caller, headers: &HeaderMap, listing: NewListing) -> Result<Done, ApiError> {
-    let NewListing { new, timing: asked, delivery } = listing;
+    let tagged = listing.tagged();
+    let NewListing { new, timing: asked, .. } = listing;
     let timing = asked.applied(&Timing::default(), false);
-    if let Some(name @ DeliveryName::Seller) = delivery {
-        let command = Command::ListTaggedTicket { new: new.into(), timing, tagged: name.fields() };
+    if tagged != TicketFields::default() {
+        let command = Command::ListTaggedTicket { new: new.into(), timing, tagged };
         return Ok(idempotency::once(app, caller, headers, command).await??);
     }
     let plain = Command::CreateTicket(new.clone());
@@ -26,13 +26,21 @@ pub async fn one(app: &App, caller: &Caller, headers: &HeaderMap, listing: NewLi
     Ok(idempotency::once_for(app, caller, headers, &request, command).await??)
 }
 
-/// Creates several tickets with one command.
-pub async fn many(app: &App, caller: &Caller, headers: &HeaderMap, all: &[NewListing]) -> Result<Done, ApiError> {
+/// Creates several tickets with one command: as one listing, unless they sell in any quantity.
+pub async fn many(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+    all: &[NewListing],
+    split: Split,
+) -> Result<Done, ApiError> {
     let timing = |listing: &NewListing| listing.timing.applied(&Timing::default(), false);
-    if all.iter().any(|listing| listing.delivery == Some(DeliveryName::Seller)) {
-        let tagged =
-            |it: &NewListing| (it.new.clone(), timing(it), it.delivery.map(DeliveryName::fields).unwrap_or_default());
-        let command = Command::ListTaggedTickets(all.iter().map(tagged).collect());
+    if split != Split::Any || all.iter().any(|listing| listing.tagged() != TicketFields::default()) {
+        let tickets = all.iter().map(|it| (it.new.clone(), timing(it), it.tagged())).collect();
+        let command = match split {
+            Split::Any => Command::ListTaggedTickets(tickets),
+            _ => Command::ListTogether { tickets, split, tagged: Default::default() },
+        };
         return Ok(idempotency::once(app, caller, headers, command).await??);
     }
     let plain = Command::CreateTickets(all.iter().map(|listing| listing.new.clone()).collect());

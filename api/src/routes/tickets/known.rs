@@ -27,6 +27,7 @@ impl<'a> Wanted<'a> {
     /// Returns the members in which the ticket differs from the request.
     pub fn changes(&self, ticket: &Ticket) -> Vec<&'static str> {
         let (new, wanted, has) = (&self.listing.new, &self.details, &ticket.details);
+        let remarks = &self.listing.remarks;
         // A time zone that is only inferred from a venue or an offset does not request a change.
         let has_other_zone = self.listing.timing.zone.is_some() && self.timing.zone != ticket.timing.zone;
         let members = [
@@ -41,7 +42,9 @@ impl<'a> Wanted<'a> {
             ("startsAt", wanted.starts_ms != has.starts_ms),
             ("saleEndsAt", wanted.sale_ends_ms != has.sale_ends_ms),
             ("timeZone", has_other_zone),
-            ("delivery", self.listing.delivery.is_some_and(|name| name.fields() != ticket.tagged)),
+            ("delivery", self.listing.delivery.is_some_and(|name| DeliveryName::of(ticket) != Some(name))),
+            ("note", remarks.note.is_some() && remarks.note != ticket.tagged.note),
+            ("faceValue", remarks.face_value_minor.is_some_and(|minor| Some(minor) != ticket.tagged.face_value_minor)),
             ("sellsAfterStart", self.timing.sells_after_start != ticket.timing.sells_after_start),
         ];
         members.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
@@ -49,7 +52,7 @@ impl<'a> Wanted<'a> {
 
     /// Returns the command that makes the ticket match the request.
     pub fn command(self, id: TicketId, ticket: &Ticket) -> Command {
-        let NewListing { new, timing, delivery } = self.listing.clone();
+        let NewListing { new, timing, delivery, remarks } = self.listing.clone();
         let edit = TicketEdit {
             ticket: id,
             version: Some(ticket.version),
@@ -58,6 +61,8 @@ impl<'a> Wanted<'a> {
             details: new.details.into(),
             timing,
             tagged: delivery.map(DeliveryName::fields),
+            note: remarks.note.map(Some),
+            face_value_minor: remarks.face_value_minor.map(Some),
         };
         edit.revision(ticket).unwrap_or_else(|| edit.plain(ticket))
     }

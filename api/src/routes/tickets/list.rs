@@ -1,11 +1,12 @@
 //! The list of tickets, with search, filters and pagination.
 
-use axum::extract::State;
+use axum::extract::{RawQuery, State};
 use axum::response::Response;
 use holdfast_intake::yes_no;
 use holdfast_ledger::entities::{Permission, Ticket};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query::{self, Cursor, Page, TicketFilter};
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::choices;
 use holdfast_model::tickets::TicketView;
 use serde::Deserialize;
@@ -66,9 +67,18 @@ impl ListQuery {
     }
 }
 
+/// Keeps the tickets that the original application's clients can buy, which order one at a time.
+fn sold_alone(state: &Ledger, page: Page<(TicketId, Ticket)>) -> Result<Page<(TicketId, Ticket)>, StoreError> {
+    let mut rows = Vec::with_capacity(page.rows.len());
+    for (id, ticket) in page.rows {
+        rows.extend(query::sells_alone(state, id, &ticket)?.then_some((id, ticket)));
+    }
+    Ok(Page { rows, next: page.next })
+}
+
 /// `GET /api/tickets`: returns the tickets that can be bought now, except those of organised shows. `seller=me` lists
 /// the caller's own, whatever their status. With `limit` or `cursor` the response is one page. Without both it has up
-/// to 1,000 tickets, in the order of creation.
+/// to 1,000 tickets, in the order of creation. Without any parameter, it leaves out those that cannot be ordered alone.
 #[utoipa::path(
     get, path = "/api/tickets", tag = "tickets", security((), ("session" = [])), params(ListQuery, PageQuery),
     responses(
@@ -81,6 +91,7 @@ pub async fn list(
     State(app): State<App>,
     caller: Result<Caller, ApiError>,
     QueryOf(query): QueryOf<ListQuery>,
+    RawQuery(parameters): RawQuery,
     LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     let reader = caller.as_ref().ok().copied();
@@ -106,8 +117,10 @@ pub async fn list(
             .await?
     } else {
         let filter = query.filter()?;
+        let is_original = parameters.is_none_or(|text| text.is_empty());
         let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-            app.ended_sales.available(state, &filter, after, limit).map(narrowed)
+            let page = narrowed(app.ended_sales.available(state, &filter, after, limit)?);
+            if is_original { sold_alone(state, page) } else { Ok(page) }
         };
         listing.read_whole(&app, find).await?
     };

@@ -7,7 +7,9 @@ mod creation;
 mod edit;
 mod known;
 mod list;
+mod listing;
 mod price;
+mod remarks;
 mod resale;
 mod timing;
 pub mod view;
@@ -33,6 +35,7 @@ use serde::de::IgnoredAny;
 use xxhash_rust::xxh3::xxh3_64;
 
 use self::body::{TicketBody, TicketChange};
+pub use self::listing::respond_with_listing;
 use self::price::{BAD_PRICE, BAD_PRICE_EDIT, RelistBody};
 pub use self::price::{PriceRange, price_or_free};
 pub use self::view::Views;
@@ -44,7 +47,7 @@ use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, QueryOf, ReadQuery, idempotency};
 use crate::wire::error::ApiError;
-use crate::wire::error::code_groups::{OUT_OF_STOCK, PRICES, UNTRANSFERABLE};
+use crate::wire::error::code_groups::{FACE_VALUES, OUT_OF_STOCK, PRICES, UNTRANSFERABLE};
 use crate::wire::fields::{FieldErrors, filled, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, NextPrice, Problem};
@@ -56,17 +59,19 @@ pub fn routes() -> ApiRoutes {
         .original()
         .route(routes!(create), Need::Sell, Load::Begin)
         .errors(&["delivery_after_start seat_taken show_cancelled show_is_organised too_many_listings", PRICES])
+        .errors(&["show_merged", FACE_VALUES])
         .original()
         .route(routes!(bulk::create_many), Need::Sell, Load::Begin)
         .errors(&["currency_differs delivery_after_start event_fixed sale_ends_after_start seat_taken show_cancelled"])
         .errors(&["event_fixed show_is_organised ticket_not_editable ticket_resold ticket_withdrawn too_many_listings"])
-        .errors(&["too_many_tickets", PRICES])
+        .errors(&["show_merged too_many_tickets", FACE_VALUES, PRICES])
         .original()
         .route(routes!(show), Need::SellOrRead, Load::Look)
         .route(routes!(edit), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["delivery_after_start managed_by_show sale_ends_after_start seat_taken show_cancelled"])
         .errors(&["show_is_organised ticket_not_editable ticket_withdrawn", OUT_OF_STOCK, PRICES])
+        .errors(&["show_merged", FACE_VALUES])
         .original()
         .route(routes!(withdraw), Need::Sell, Load::Exempt)
         .takes_if_match()
@@ -75,6 +80,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(schedule_price), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["managed_by_show show_cancelled ticket_not_editable ticket_withdrawn", OUT_OF_STOCK, PRICES])
+        .errors(&[FACE_VALUES])
         .original()
         .route(routes!(resale::list_resale), Need::Buy, Load::Begin)
         .takes_if_match()
@@ -88,8 +94,9 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(relist), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["line_closed managed_by_show seat_taken show_cancelled show_is_organised ticket_not_withdrawn"])
-        .errors(&[OUT_OF_STOCK, PRICES])
+        .errors(&["show_merged withdrawn_by_operator", FACE_VALUES, OUT_OF_STOCK, PRICES])
         .original()
+        .merge(listing::routes())
 }
 
 /// `POST /api/tickets`: creates a ticket for sale. If the caller has a ticket with the same `externalId`, the response

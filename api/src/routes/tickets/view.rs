@@ -9,6 +9,7 @@ use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::validity::resale_days_end_ms;
 use holdfast_ledger::version::{SERVED_MIN, Version};
 use holdfast_model::days::DaysView;
+use holdfast_model::listings::ListedWith;
 use holdfast_model::payouts::DeliveryName;
 use holdfast_model::tickets::TicketView;
 use holdfast_raft::node::Consistency;
@@ -47,9 +48,10 @@ impl Views {
     }
 
     pub fn of<'a>(&self, id: TicketId, ticket: &'a Ticket) -> TicketView<'a> {
-        let external_id = ticket.external_id.as_deref().filter(|_| self.reader == Some(ticket.seller));
+        let for_seller = |text: &'a Option<String>| text.as_deref().filter(|_| self.reader == Some(ticket.seller));
         TicketView {
-            external_id: external_id.map(Cow::from),
+            external_id: for_seller(&ticket.external_id).map(Cow::from),
+            withdrawal_reason: for_seller(&ticket.tagged.barred).map(Cow::from),
             sale_ends_at: self.end_of_day_resale(ticket).or(ticket.details.sale_ends_ms).map(rfc3339),
             sale_ended: self.has_ended(ticket).then_some(true),
             ..ticket_view(id, ticket)
@@ -117,6 +119,15 @@ pub fn ticket_view<'a>(id: TicketId, ticket: &'a Ticket) -> TicketView<'a> {
         resold_as: ticket.custody.resold_as,
         seller_gone: None,
         delivery: DeliveryName::of(ticket),
+        note: ticket.tagged.note.as_deref().map(Cow::from),
+        face_value: ticket.tagged.face_value_minor.map(|minor| Price::new(minor, ticket.currency)),
+        listing: ticket
+            .tagged
+            .group
+            .as_ref()
+            .map(|it| ListedWith { split: it.split.into(), ticket_ids: it.tickets.clone() }),
+        withdrawn_by_operator: ticket.tagged.barred.as_ref().map(|_| true),
+        withdrawal_reason: None,
         event_name: details.event_name.as_deref().map(Cow::from),
         venue: details.venue.as_deref().map(Cow::from),
         section: details.section.as_deref().map(Cow::from),

@@ -2,6 +2,7 @@
 
 pub const ALL_DATES: &str = "date_rejects_change shows_not_ready too_many_dates";
 pub const ENDED_ORDERS: &str = "order_cancelled order_complete order_expired order_refunded payment_in_progress";
+pub const FACE_VALUES: &str = "above_face_value face_value_required";
 pub const GATES: &str = "gate_not_found gate_revoked";
 pub const JOINING: &str = "account_too_new room_not_found sale_ended show_cancelled sold_out \
     verified_account_required";

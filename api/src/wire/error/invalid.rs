@@ -5,8 +5,8 @@ use holdfast_ledger::limits::{
     BULK_TICKETS_MAX, CAPACITY_MAX, LABEL_CHARS_MAX, NAMED_PRICES_MAX, PARTY_MAX, SEGMENT_SEATS_MAX,
 };
 use holdfast_ledger::outcome::{
-    AnswerRefusal, BankField, BankRefusal, DiscountRefusal, Field, OrganiserRefusal, PriceRefusal, ProfileField,
-    Refusal, SegmentFault,
+    AnswerRefusal, BankField, BankRefusal, DiscountRefusal, Field, ListingField, ListingRefusal, OrganiserRefusal,
+    PriceRefusal, ProfileField, Refusal, SegmentFault,
 };
 
 /// Returns the name of the invalid field in requests and the rule that it breaks, or `None` for another code.
@@ -17,6 +17,7 @@ pub(super) fn field_and_message(refusal: &Refusal) -> Option<(String, String)> {
         InvalidSegment { at, fault } => return segment_fault(*at, fault),
         StartInPast => ("startsAt", "The new start is in the past"),
         Bank(BankRefusal::Invalid(field)) => bank_field(*field),
+        Listing(ListingRefusal::Invalid(field)) => return Some(listing_field(*field)),
         Organiser(OrganiserRefusal::InvalidProfile(field)) => profile_field(*field),
         Answer(AnswerRefusal::NotAsked { at }) => (
             &*format!("answers[{at}].questionId"),
@@ -78,6 +79,20 @@ fn bank_field(field: BankField) -> (&'static str, &'static str) {
         BankField::PercentMax => ("bankTransfer.percentMax", "The share is 1 to 100 percent"),
         BankField::PayBy => ("payBy", "The time to pay must be in the future, and not after the show's start"),
     }
+}
+
+fn listing_field(field: ListingField) -> (String, String) {
+    let (field, message) = match field {
+        ListingField::Note => ("note", "The note is one line of up to 200 characters"),
+        ListingField::FaceValue => ("faceValue", "The face value must be greater than 0"),
+        ListingField::Split => ("split", "Only tickets that were listed together have this rule"),
+        ListingField::Size { max } => ("split", &*format!("At most {max} tickets can stay together")),
+        ListingField::Tickets => ("split", "The tickets of a listing have one event, currency and delivery"),
+        ListingField::ExternalIds => ("externalId", "The ids of a listing must differ, and be all new or all known"),
+        ListingField::Reason => ("reason", "Give a reason of up to 500 characters"),
+        ListingField::Target => ("into", "Name another show, whose tickets have not moved away"),
+    };
+    (field.into(), message.into())
 }
 
 fn profile_field(field: ProfileField) -> (&'static str, &'static str) {

@@ -2,14 +2,16 @@
 
 use holdfast_events::wire::Price as Amount;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::entities::Listing;
+use holdfast_ledger::entities::{Listing, TicketChange};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::outcome::{
-    AnswerRefusal, BankObstacle, BankRefusal, Bound, Closed, DiscountRefusal, OrganiserRefusal, PriceRefusal, Refusal,
-    RoomRefusal, TransferRefusal, Unavailable,
+    AnswerRefusal, BankObstacle, BankRefusal, Bound, Closed, DiscountRefusal, ListingRefusal, OrganiserRefusal,
+    PriceRefusal, Refusal, RoomRefusal, TransferRefusal, Unavailable,
 };
 use holdfast_model::bank_transfers::BankObstacleName;
+use holdfast_model::listings::RemarksView;
 use holdfast_model::prices::PriceClosed;
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::ApiError;
@@ -120,10 +122,30 @@ pub(super) fn with_members(error: ApiError, refusal: &Refusal, now_ms: u64) -> A
         }
         BuyerLimit { max, held } => error.member("max", max).member("held", held),
         TicketChanged { order, changes } => {
+            error.member("orderId", order).member("changes", &changes.iter().map(Changed::of).collect::<Vec<_>>())
+        }
+        Listing(ListingRefusal::Changed { order, currency, changes, remarks }) => {
             let changes = changes.iter().map(|change| {
-                json!({ "ticketId": change.ticket, "before": listing(&change.before), "after": listing(&change.after) })
+                let mut changed = Changed::of(change);
+                if let Some(own) = remarks.iter().find(|it| it.ticket == change.ticket) {
+                    changed.before.remarks = Some(RemarksView::of(&own.before, *currency));
+                    changed.after.remarks = Some(RemarksView::of(&own.after, *currency));
+                }
+                changed
             });
             error.member("orderId", order).member("changes", &changes.collect::<Vec<_>>())
+        }
+        Listing(ListingRefusal::SplitNotAllowed { ticket, quantities }) => {
+            error.member("ticketId", ticket).member("quantities", quantities)
+        }
+        Listing(ListingRefusal::NoLine { ticket } | ListingRefusal::Barred { ticket }) => {
+            error.member("ticketId", ticket)
+        }
+        Listing(ListingRefusal::AboveFaceValue { face_minor, currency }) => {
+            error.member("priceMax", &Amount::new(*face_minor, *currency)).member("currency", currency)
+        }
+        Listing(ListingRefusal::ShowMerged { into: show } | ListingRefusal::ShowBegun { show }) => {
+            error.member("showId", show)
         }
         Organiser(OrganiserRefusal::TooManyEmails { max }) => error.member("max", max).retry_after(3_600),
         Answer(AnswerRefusal::Required { missing }) => {
@@ -156,6 +178,32 @@ fn missing_answer((question, ticket): &(String, Option<TicketId>)) -> Value {
     match ticket {
         Some(ticket) => json!({ "questionId": question, "ticketId": ticket }),
         None => json!({ "questionId": question }),
+    }
+}
+
+/// An element of the field `changes`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Changed<'a> {
+    after: Described<'a>,
+    before: Described<'a>,
+    ticket_id: TicketId,
+}
+
+#[derive(Serialize)]
+struct Described<'a> {
+    #[serde(flatten)]
+    listing: Value,
+    /// Present if they have changed.
+    #[serde(flatten)]
+    remarks: Option<RemarksView<'a>>,
+}
+
+impl Changed<'_> {
+    fn of(change: &TicketChange) -> Changed<'_> {
+        let [before, after] =
+            [&change.before, &change.after].map(|it| Described { listing: listing(it), remarks: None });
+        Changed { after, before, ticket_id: change.ticket }
     }
 }
 

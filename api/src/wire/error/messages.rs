@@ -3,7 +3,7 @@
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::limits::ORGANISER_WEBHOOKS_MAX;
 use holdfast_ledger::outcome::{
-    BankObstacle, BankRefusal, Bound, Closed, PriceRefusal, Refusal, SegmentFault, Unavailable,
+    BankObstacle, BankRefusal, Bound, Closed, ListingRefusal, PriceRefusal, Refusal, SegmentFault, Unavailable,
 };
 
 use super::invalid;
@@ -51,6 +51,13 @@ pub(super) fn message(refusal: &Refusal) -> String {
             "All of this shop's places for organisers' webhooks are taken; ask its operator".into()
         }
         TooMany { what: Bound::Offers, .. } => "You have too many open transfers and listings; end one first".into(),
+        Listing(ListingRefusal::SplitNotAllowed { quantities, .. }) => {
+            let quantities: Vec<String> = quantities.iter().map(u32::to_string).collect();
+            format!("The seller sells these tickets only {} at a time", quantities.join(" or "))
+        }
+        Listing(ListingRefusal::Changed { .. }) => {
+            "The ticket's description has changed; check it, and pay again if you still want it".into()
+        }
         SaleEnded { .. } => "The sale of this ticket has ended".into(),
         NotOnSale { reason: Closed::Organiser, .. } => "The show is not on sale".into(),
         NotOnSale { reason: Closed::Cancelled, .. } => "The show is cancelled".into(),

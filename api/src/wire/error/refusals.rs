@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 
 use holdfast_ledger::outcome::{
-    AnswerRefusal, DiscountRefusal, OrganiserRefusal, PayoutRefusal, PriceRefusal, Refusal, SegmentFault,
-    TransferRefusal,
+    AnswerRefusal, DiscountRefusal, ListingRefusal, OrganiserRefusal, PayoutRefusal, PriceRefusal, Refusal,
+    SegmentFault, TransferRefusal,
 };
 use http::StatusCode;
 
@@ -30,7 +30,10 @@ fn field(refusal: &Refusal) -> Option<Cow<'static, str>> {
         Discount(DiscountRefusal::TotalTooSmall { .. }) => "code".into(),
         Answer(AnswerRefusal::Required { .. }) => "answers".into(),
         Answer(AnswerRefusal::Closed { at }) => format!("answers[{at}].value").into(),
-        Transfer(TransferRefusal::PriceTooHigh { .. }) => "price".into(),
+        Transfer(TransferRefusal::PriceTooHigh { .. }) | Listing(ListingRefusal::AboveFaceValue { .. }) => {
+            "price".into()
+        }
+        Listing(ListingRefusal::FaceValueRequired) => "faceValue".into(),
         _ => invalid::field_and_message(refusal)?.0.into(),
     })
 }

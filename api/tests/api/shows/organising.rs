@@ -7,6 +7,7 @@ use holdfast_ledger::entities::Roles;
 use holdfast_testkit::client::{Client, NO_SUCH_ID, PASSWORD, new_email};
 use holdfast_testkit::network;
 use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::people::Person;
 use holdfast_testkit::world::World;
 use image::{ImageFormat, Rgba, RgbaImage};
 use serde_json::{Value, json};
@@ -131,6 +132,24 @@ async fn a_picture_is_encoded_again_in_two_sizes() {
     upload(vec![0; (5 << 20) + 1]).await.is(413);
     assert_eq!(show.send("DELETE", "/picture", Value::Null).await.is(200).body["picture"], Value::Null);
     show.send("GET", "/picture/small", Value::Null).await.is(404);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_operator_gives_an_open_show_its_pictures() {
+    let world = World::fresh().await;
+    let (mut operator, mut seller) = (Person::operator(&world).await.client, Client::signed_up(&world.url).await);
+    let ticket = json!({"title": "Cup", "price": 20, "eventName": "Cup", "startsAt": "2099-06-01T19:00:00Z"});
+    let show = seller.post("/api/tickets", ticket).await.is(201).body["showId"].clone();
+    let path = format!("/api/shows/{}", show.as_str().expect("a show"));
+    assert_eq!(seller.get(&format!("{path}/map")).await.is(200).body["picture"], Value::Null);
+    for part in ["picture", "map/picture"] {
+        let (path, file) = (format!("{path}/{part}"), Some(("image/png", png(800, 600))));
+        assert!(seller.send_raw("PUT", &path, file.clone()).await.status >= 400);
+        assert!(operator.send_raw("PUT", &path, file).await.status < 300);
+    }
+    let small = seller.get(&path).await.body["picture"]["small"].clone();
+    assert_eq!(network::get(format!("{}{}", world.url, small.as_str().expect("a path"))).await.status(), 200);
+    assert_eq!(seller.get(&format!("{path}/map")).await.body["picture"]["width"], 800);
 }
 
 #[tokio::test(start_paused = true)]

@@ -10,6 +10,7 @@
 //!   names another or its amount. With `PlaceAtStandardPrices` it is the standard one.
 //! - The show must be on sale, and its limit for each buyer applies. Its waiting room requires a pass. Standing tickets
 //!   cannot be named.
+//! - Since version 12, a listing sells only the quantities that its seller allows, and a merged show sells nothing.
 //! - Named prices and discounts have the rules that `place_best_order.rs` lists.
 //!
 //! Stories: "two buyers one ticket", "price raised between page and purchase", "multi ticket order all or none",
@@ -41,6 +42,7 @@ pub(crate) fn run<S: Write>(
 ) -> Decided {
     let user = caller.user()?;
     let (mut picks, mut quotes) = choose(entry, user, seats, request)?;
+    entry.check_listings(&picks)?;
     let tickets = || picks.iter().map(|pick| &pick.ticket);
     for show in count_by_show(tickets()).into_keys() {
         entry.check_buyer(show, user, limited_among(show, tickets()))?;

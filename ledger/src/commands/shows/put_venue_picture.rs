@@ -1,11 +1,12 @@
 //! `PutVenuePicture`: sets or removes the picture of a show's venue. By its organiser. Since version 7 of the cluster.
 //!
-//! Story: "positions are corrected".
+//! Since version 12, an operator does so for an open show.
+//!
+//! Stories: "positions are corrected", "an operator gives an open show pictures".
 
-use super::create_show::own_show;
+use super::put_picture::{change_picture, pictured_show};
 use crate::entities::VenuePicture;
 use crate::entry::{Caller, Decided, Entry};
-use crate::event::EventType;
 use crate::id::ShowId;
 use crate::limits::PICTURE_LARGE_BYTES_MAX;
 use crate::outcome::{Field, Refusal, Reply};
@@ -18,7 +19,7 @@ pub(crate) fn run<S: Write>(
     id: ShowId,
     picture: Option<&VenuePicture>,
 ) -> Decided {
-    let show = own_show(entry, caller, id)?;
+    let show = pictured_show(entry, caller, id)?;
     if picture.is_some_and(|picture| !fits(picture)) {
         return Err(Refusal::Invalid { field: Field::Picture }.into());
     }
@@ -28,8 +29,7 @@ pub(crate) fn run<S: Write>(
         Some(picture) => entry.state.put(Table::VenuePictures, id.as_bytes(), picture)?,
         None => entry.state.remove(Table::VenuePictures, id.as_bytes())?,
     }
-    let version = entry.update_show(id, EventType::ShowUpdated, |_| {})?;
-    Ok(Reply::Show { show: id, version })
+    change_picture(entry, caller, id, |_| {})
 }
 
 fn fits(venue: &VenuePicture) -> bool {

@@ -1,7 +1,8 @@
 //! `CreateTicket`, `CreateTickets`, `ListTicket` and `ListTickets`: create tickets for sale. By a seller. The latter
 //! two also name the venue's time zone, and whether the sale continues after the event has begun. They exist since
 //! version 2 of the cluster.
-//! - `ListTaggedTicket` and `ListTaggedTickets` of version 8 also say whether the seller sends the ticket.
+//! - `ListTaggedTicket` and `ListTaggedTickets` of version 8 also say whether the seller sends the ticket, and since
+//!   version 12 they have its note and face value.
 //!
 //! - Title, price and currency are required. The price is above 0 and has no more decimals than the currency.
 //! - A second creation with the same id of the seller returns the first ticket, so an import may be repeated.
@@ -19,12 +20,22 @@ use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
-use crate::validate::{check_delivery, check_details, check_external_id, check_timing, check_title, price_minor};
+use crate::validate::{check_details, check_external_id, check_ticket_fields, check_timing, check_title, price_minor};
 
 /// The timing of a ticket whose seller has named no time zone.
 pub(crate) static UNTIMED: Timing = Timing { zone: None, sells_after_start: false };
-pub(crate) static UNTAGGED: TicketFields =
-    TicketFields { sent_by_seller: None, discount: None, days: None, awaits_transfer: None, limited_add_on: None };
+pub(crate) static UNTAGGED: TicketFields = TicketFields {
+    sent_by_seller: None,
+    discount: None,
+    days: None,
+    awaits_transfer: None,
+    limited_add_on: None,
+    note: None,
+    face_value_minor: None,
+    group: None,
+    barred: None,
+    merged_from: None,
+};
 
 /// Creates one ticket, and returns it with its version.
 pub(crate) fn run_one<S: Write>(
@@ -64,7 +75,7 @@ pub(crate) fn run<'a, S: Write>(
 }
 
 /// Returns the organiser for whom the caller lists tickets, if they may sell.
-fn seller_of<S: Write>(entry: &mut Entry<S>, caller: &Caller) -> Result<UserId, Stop> {
+pub(crate) fn seller_of<S: Write>(entry: &mut Entry<S>, caller: &Caller) -> Result<UserId, Stop> {
     caller.seller()?;
     let seller = entry.workplace(caller, Permission::Shows)?;
     entry.check_may_sell(seller)?;
@@ -72,7 +83,7 @@ fn seller_of<S: Write>(entry: &mut Entry<S>, caller: &Caller) -> Result<UserId, 
 }
 
 /// Returns the ticket, and whether it is new.
-fn create<S: Write>(
+pub(crate) fn create<S: Write>(
     entry: &mut Entry<S>,
     seller: UserId,
     new: &NewTicket,
@@ -84,13 +95,14 @@ fn create<S: Write>(
     let price_minor = price_minor(new.price, new.currency)?;
     check_details(&new.details, version)?;
     check_timing(timing)?;
-    check_delivery(tagged, timing)?;
+    check_ticket_fields(tagged, timing)?;
     if let Some(external_id) = &new.external_id {
         check_external_id(external_id, version)?;
         if let Some(id) = entry.state.row(Table::TicketsByExternalId, &keys::text(seller.0, external_id))? {
             return Ok((id, false));
         }
     }
+    entry.check_face_value(price_minor, tagged.face_value_minor, new.currency)?;
     entry.check_seat(seller, &new.details)?;
     entry.take_ticket_quota(seller, 1)?;
     let id = TicketId(entry.mint());

@@ -43,6 +43,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     let version = entry.state.meta.version;
     check_title(edit.title, version)?;
     let price_minor = price_minor(edit.price, ticket.currency)?;
+    if price_minor != ticket.price_minor {
+        entry.check_face_value(price_minor, ticket.tagged.face_value_minor, ticket.currency)?;
+    }
     if let Some(details) = edit.details {
         check_details(details, version)?;
     }

@@ -3,6 +3,7 @@
 //! - A repeated command returns the buyer's present place.
 //! - Rejected if the ticket is free, or can never be sold to this buyer. Such a ticket is their own, sold, withdrawn or
 //!   about to be, past its end of sale, or of a banned seller.
+//! - A ticket that was listed together with others has no line, because an offer is for one ticket.
 //! - The number of places is bounded for each ticket and each user.
 //!
 //! Stories: "the next in line is offered the ticket", "lines are bounded and need a held ticket".
@@ -10,7 +11,7 @@
 use crate::entities::{Holding, Place, PlaceStatus, Ticket};
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{PlaceId, TicketId, UserId};
-use crate::outcome::{Bound, Refusal, Reply};
+use crate::outcome::{Bound, ListingRefusal, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
@@ -28,6 +29,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId)
         return Ok(Reply::Place { place, ticket: id, version });
     }
     check_waited_for(entry, user_id, id, &ticket)?;
+    if ticket.tagged.group.is_some() {
+        return Err(ListingRefusal::NoLine { ticket: id }.into());
+    }
     let mut user = entry.user_required(user_id)?;
     let policy = &entry.state.meta.policy;
     let max = policy.line_places_per_ticket_max;

@@ -10,7 +10,7 @@ use crate::entities::Permission;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::money::Decimal;
-use crate::outcome::{Refusal, Reply};
+use crate::outcome::{ListingRefusal, Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
 use crate::validate::{check_loose, price_minor};
@@ -27,6 +27,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
         crate::validate::check_in_stock(id, &ticket)?;
     }
     entry.check_not_cancelled(ticket.show)?;
+    if ticket.tagged.barred.is_some() {
+        return Err(ListingRefusal::Barred { ticket: id }.into());
+    }
     let is_held_back = ticket.is_kept_back() && entry.has(Feature::SoldSeats);
     if !ticket.withdrawn && !is_held_back {
         return Err(Refusal::TicketNotWithdrawn { ticket: id }.into());
@@ -41,6 +44,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
         entry.check_seat(seller, &ticket.details)?;
     }
     let price = price.map(|price| price_minor(price, ticket.currency)).transpose()?;
+    if ticket.allocation.is_none() {
+        entry.check_face_value(price.unwrap_or(ticket.price_minor), ticket.tagged.face_value_minor, ticket.currency)?;
+    }
     entry.change_ticket(id, &mut ticket, None, |ticket| {
         ticket.withdrawn = false;
         ticket.withdraw_at_release = false;

@@ -6,17 +6,18 @@
 //!   `entry/tickets/ticket_changes.rs`.
 //! - The price changes only while the ticket is free, and the currency never. `ReviseTaggedTicket` of version 8 also
 //!   changes the delivery of a free ticket.
+//! - Since version 12, it changes the note and the face value until the ticket is sold.
 //! - The command is rejected if `version` is given and the ticket has another one.
 //!
 //! Story: "a sold ticket is corrected and its owner is told".
 
-use crate::entities::{Holding, Permission, TicketDetails, TicketFields, Timing};
+use crate::entities::{Holding, Permission, Ticket, TicketDetails, TicketFields, Timing};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
-use crate::validate::{check_delivery, check_details, check_loose, check_timing, check_title, price_minor};
+use crate::validate::{check_details, check_loose, check_ticket_fields, check_timing, check_title, price_minor};
 
 /// The new values. `None` leaves a field unchanged.
 pub(crate) struct Revision<'a> {
@@ -48,18 +49,23 @@ pub(crate) fn run<S: Write>(
     }
     let price = revision.price.map(|price| price_minor(price, ticket.currency)).transpose()?;
     let price = price.unwrap_or(ticket.price_minor);
-    let tagged = tagged.unwrap_or(&ticket.tagged).clone();
-    if ticket.holding != Holding::Free && (price != ticket.price_minor || tagged != ticket.tagged) {
+    let saved = ticket.tagged.revisable();
+    let tagged = tagged.unwrap_or(&saved).clone();
+    let is_sold = matches!(ticket.holding, Holding::Sold { .. });
+    let fixed = if is_sold { tagged.clone() } else { tagged.with_remarks(saved.remarks()) };
+    if ticket.holding != Holding::Free && (price != ticket.price_minor || fixed != saved) {
         return Err(Refusal::TicketNotEditable { ticket: id }.into());
     }
     check_texts(revision, entry.state.meta.version)?;
-    check_delivery(&tagged, revision.timing.unwrap_or(&ticket.timing))?;
+    check_ticket_fields(&tagged, revision.timing.unwrap_or(&ticket.timing))?;
+    entry.check_new_face_value(&ticket, &Ticket { price_minor: price, tagged: tagged.clone(), ..ticket.clone() })?;
     let details = revision.details.map(|details| entry.checked_details(&ticket, details)).transpose()?;
     entry.update_listing(id, &mut ticket, |ticket| {
         ticket.set_price(price);
-        if tagged != ticket.tagged {
+        if tagged != saved {
+            ticket.tagged.revise(tagged);
             // A late payment for an earlier lock must not get this ticket.
-            (ticket.tagged, ticket.identity_version) = (tagged, ticket.version);
+            ticket.identity_version = ticket.version;
         }
         let before = (ticket.title.clone(), ticket.details.clone(), ticket.timing.clone());
         ticket.title = revision.title.map_or_else(|| before.0.clone(), String::from);

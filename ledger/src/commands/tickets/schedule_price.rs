@@ -6,7 +6,7 @@
 //!
 //! Story: "scheduled price takes effect at release".
 
-use crate::entities::{Holding, Permission};
+use crate::entities::{Holding, Permission, Ticket};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::TicketId;
 use crate::money::Decimal;
@@ -28,6 +28,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
         return Err(Refusal::TicketWithdrawn { ticket: id }.into());
     }
     let price_minor = price.map(|price| price_minor(price, ticket.currency)).transpose()?;
+    entry.check_new_face_value(&ticket, &Ticket { price_next_minor: price_minor, ..ticket.clone() })?;
     let free = ticket.holding == Holding::Free;
     let present = if free { Some(ticket.price_minor) } else { ticket.price_next_minor };
     match price_minor {

@@ -5,7 +5,7 @@
 //!
 //! Story: "withdraw while locked".
 
-use crate::entities::{Holding, Permission};
+use crate::entities::{Holding, Permission, Ticket};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::TicketId;
 use crate::outcome::{Refusal, Reply};
@@ -23,10 +23,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId)
     match ticket.holding {
         Holding::Sold { .. } => return Err(Refusal::TicketSold { ticket: id }.into()),
         _ if ticket.withdrawn || ticket.withdraw_at_release => return unchanged(),
-        Holding::Locked { .. } | Holding::Offered { .. } => {
-            entry.update_ticket(id, &mut ticket, None, |ticket| ticket.withdraw_at_release = true)?;
-        }
-        Holding::Free => entry.update_ticket(id, &mut ticket, None, |ticket| ticket.withdrawn = true)?,
+        _ => entry.update_ticket(id, &mut ticket, None, Ticket::withdraw)?,
     }
     Ok(Reply::Ticket { ticket: id, version: ticket.version })
 }

@@ -168,6 +168,7 @@ impl<S: Write> Entry<'_, S> {
         if let (true, Holding::Locked { order }) = (is_other, ticket.holding) {
             self.note_edit(order, id, before.listing(), ticket.listing())?;
         }
+        self.follow_remarks(id, before.tagged.remarks(), ticket)?;
         if let Holding::Sold { order } = ticket.holding {
             self.follow_sold_ticket(order, id, ticket)?;
         }

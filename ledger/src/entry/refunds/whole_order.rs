@@ -110,7 +110,7 @@ impl<S: Write> Entry<'_, S> {
             let is_kept_back = ticket.is_planned_seat() && std::mem::take(&mut ticket.withdraw_at_release);
             ticket.withdrawn = is_kept_back || (is_refund && !ticket.is_standing());
             ticket.refunded = (ticket.withdrawn && !is_kept_back).then_some(id);
-            ticket.changed_after_sale = false;
+            (ticket.changed_after_sale, ticket.tagged.merged_from) = (false, None);
             ticket.allocate(None, &line.title, line.price_minor);
         })?;
         if self.state.store.get(Table::Admissions, line.ticket.as_bytes())?.is_some() {

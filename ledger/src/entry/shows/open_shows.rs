@@ -51,6 +51,7 @@ impl<S: Write> Entry<'_, S> {
                 return Err(Refusal::ShowIsOrganised { show }.into());
             }
             self.check_not_cancelled(Some(show))?;
+            self.check_not_merged(show)?;
             let Some(seat) = identity::seat_key(details) else { continue };
             if let Some(other) = self.state.tickets_at_seat(show, &seat, 1)?.pop() {
                 let is_own = self.ticket_required(other)?.seller == seller;

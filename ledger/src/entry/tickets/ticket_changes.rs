@@ -9,7 +9,7 @@ use crate::entry::{Entry, Stop};
 use crate::event::EventType;
 use crate::id::{Id, OrderId, ShowId, TicketId};
 use crate::identity;
-use crate::outcome::PayoutRefusal;
+use crate::outcome::{ListingRefusal, PayoutRefusal, Refusal};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
 use crate::version::Feature;
@@ -22,6 +22,12 @@ pub(crate) fn unseen_in(
     ticket: impl Fn(TicketId) -> Result<Ticket, StoreError>,
 ) -> Result<Vec<TicketChange>, StoreError> {
     let mut changes = order.unseen.clone();
+    for id in order.tagged.unseen_remarks.iter().flatten().map(|change| change.ticket) {
+        if changes.iter().all(|change| change.ticket != id) {
+            let listing = ticket(id)?.listing();
+            changes.push(TicketChange { ticket: id, before: listing.clone(), after: listing });
+        }
+    }
     for (show_id, show) in shows {
         let Some(moved) = show.move_after(id, order) else { continue };
         for line in &order.lines {
@@ -57,7 +63,9 @@ impl<S: Write> Entry<'_, S> {
         let is_sold = matches!(ticket.holding, Holding::Sold { .. }) && ticket.show.is_some();
         let name = |details: &TicketDetails| details.event_name.as_deref().map(identity::normalised);
         let leaves = name(before) != name(&details) || details.starts_ms.is_none();
-        if is_sold && leaves && ticket.is_sent_by_seller() && self.has(Feature::DeliveryRules) {
+        let origin = ticket.tagged.merged_from.map(|show| self.show_required(show)).transpose()?;
+        let returns = origin.is_some_and(|it| identity::show_key(&details) == Some(identity::key_of_show(&it.details)));
+        if is_sold && leaves && !returns && ticket.is_sent_by_seller() && self.has(Feature::DeliveryRules) {
             return Err(PayoutRefusal::EventFixed.into());
         }
         // A ticket for another show, date or seat is a new offer.
@@ -117,10 +125,15 @@ impl<S: Write> Entry<'_, S> {
         if changes.is_empty() || at_work(Bug::PayAfterUnseenEdit) {
             return Ok(());
         }
+        let remarks = order.tagged.unseen_remarks.clone();
         self.update_order(id, order, EventType::OrderUpdated, |order| {
             order.unseen.clear();
+            order.tagged.unseen_remarks = None;
             order.move_seen = last_move.or(order.move_seen);
         })?;
-        Err(crate::outcome::Refusal::TicketChanged { order: id, changes }.into())
+        Err(match remarks {
+            Some(remarks) => ListingRefusal::Changed { order: id, currency: order.currency, changes, remarks }.into(),
+            None => Refusal::TicketChanged { order: id, changes }.into(),
+        })
     }
 }

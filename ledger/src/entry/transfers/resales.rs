@@ -37,7 +37,8 @@ impl<S: Write> Entry<'_, S> {
             show: row.show,
             allocation: row.allocation.map(|allocation| Allocation { buyer: None, ..allocation }),
             resale_of: Some(ResaleOf { ticket, resale: id, has_seat: false }),
-            tagged: TicketFields { days: row.tagged.days, ..TicketFields::default() },
+            tagged: TicketFields { days: row.tagged.days, ..TicketFields::default() }
+                .with_remarks(row.tagged.remarks()),
             ..Ticket::new(row.seller, row.title.clone(), price_minor, row.currency, self.now_ms())
         };
         self.update_ticket(ticket, &mut row, None, |row| row.open_offer(Offer::Resale(id)))?;

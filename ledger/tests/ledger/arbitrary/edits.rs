@@ -89,9 +89,18 @@ fn of_tickets() -> BoxedStrategy<Edit> {
     let details = field(details()).prop_map(|details| details.map(DetailsEdit::from).unwrap_or_default());
     let tagged =
         field(maybe(Just(())).prop_map(|sent_by_seller| TicketFields { sent_by_seller, ..Default::default() }));
-    (ticket(), field(number()), field(name()), field(decimal()), details, timing, tagged)
-        .prop_map(|(ticket, version, title, price, details, timing, tagged)| {
-            Edit::Ticket(TicketEdit { ticket, version, title, price, details, timing, tagged })
+    (
+        ticket(),
+        field(number()),
+        field(name()),
+        field(decimal()),
+        details,
+        timing,
+        tagged,
+        (field(maybe(name())), field(maybe(number()))),
+    )
+        .prop_map(|(ticket, version, title, price, details, timing, tagged, (note, face_value_minor))| {
+            Edit::Ticket(TicketEdit { ticket, version, title, price, details, timing, tagged, note, face_value_minor })
         })
         .boxed()
 }

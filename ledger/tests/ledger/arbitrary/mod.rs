@@ -5,6 +5,7 @@ mod checkout;
 mod discounts;
 mod edits;
 mod holds;
+mod listings;
 
 use holdfast_ledger::command::{
     Actor, Batch, Command, IdempotencyKey, NewCategory, NewPicture, NewSegment, NewTicket, Party, Preference,
@@ -676,7 +677,7 @@ fn about_productions() -> BoxedStrategy<Command> {
             .prop_map(|(date, currency, tax_rate, capacity)| Command::CreateTaggedDate {
                 date: Box::new(date),
                 currency,
-                tagged: ShowFields { tax_rate, questions: None, capacity, bank_transfer: None }
+                tagged: ShowFields { tax_rate, questions: None, capacity, ..Default::default() }
             })
             .boxed(),
         (show(), change.clone(), any::<bool>(), fields)
@@ -1035,6 +1036,7 @@ pub fn command() -> BoxedStrategy<Command> {
         1 => at_the_door(),
         1 => at_the_box_office(),
         1 => prop_oneof![holds::commands(), edits::commands(), checkout::commands(), discounts::commands(), bank_transfers::commands()].boxed(),
+        1 => listings::commands(),
         1 => about_rooms(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),

@@ -146,6 +146,7 @@ impl Names {
         let order = |order: &OrderId| self.of(order.0);
         let details = match refusal {
             Bank(BankRefusal::NotAvailable(obstacle)) => words(obstacle),
+            Listing(refusal) => self.listing_refusal(refusal),
             Bank(BankRefusal::Invalid(field)) => words(field),
             TicketNotFound { ticket: t } | TicketSold { ticket: t } | TicketWithdrawn { ticket: t } => ticket(t),
             SaleEnded { ticket: t } | SellerBanned { ticket: t } | OwnTicket { ticket: t } => ticket(t),
@@ -527,6 +528,7 @@ impl Names {
             let seq = u64::from_be_bytes(key[..].try_into()?);
             let values = match row.action {
                 AuditAction::RolesSet(roles) => format!(", {roles:?}"),
+                AuditAction::MergeShows(into) => format!(", into {}", self.of(into.0)),
                 action @ AuditAction::OrganiserSet { .. } => format!(", {action:?}"),
                 AuditAction::Refunded(minor, currency) | AuditAction::Repaid(minor, currency) => {
                     format!(", {}", money(minor, currency))

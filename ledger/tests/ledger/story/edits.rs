@@ -3,7 +3,7 @@
 //! | line | edits |
 //! |---|---|
 //! | `ann: edit_category s1 c1 "Early price=10 limit=none" [name=…] [price=…] [capacity=N] [days=2+3\|none\|all] [per_buyer=N] [sale_ends=N] [version=N] [dates=all\|overwritten]` | a category; `sale_ends` is in hours after the start. A price also takes `code=`, `concession=` and `was=`. |
-//! | `ann: edit_ticket t1 [title=…] [price=…] [venue=…] [seat=…] [zone=…] [version=N]`, `ann: edit_next_price t1` | a loose ticket |
+//! | `ann: edit_ticket t1 [title=…] [price=…] [event=…] [venue=…] [seat=…] [zone=…] [version=N]`, `ann: edit_next_price t1` | a loose ticket |
 //! | `ann: edit_profile [name=…] [terms=…] [tax_note=…]` | a profile |
 //! | `edit_brand [name=…] [grey=128]` | the branding |
 //! | `edit_webhook w1 [url=…] [type=…] [own=true]` | a webhook; `own` is an organiser's |
@@ -52,11 +52,11 @@ fn parsed_or_none<T: FromStr>(text: &str) -> Fallible<Option<T>> {
     (text != "none").then(|| parsed(text)).transpose()
 }
 
-fn value<T: FromStr>(arguments: &mut Arguments, key: &str) -> Fallible<Option<T>> {
+pub fn value<T: FromStr>(arguments: &mut Arguments, key: &str) -> Fallible<Option<T>> {
     arguments.take_key(key).map(parsed).transpose()
 }
 
-fn removable<T: FromStr>(arguments: &mut Arguments, key: &str) -> Fallible<Option<Option<T>>> {
+pub fn removable<T: FromStr>(arguments: &mut Arguments, key: &str) -> Fallible<Option<Option<T>>> {
     arguments.take_key(key).map(parsed_or_none).transpose()
 }
 
@@ -164,12 +164,13 @@ fn ticket(ticket: TicketId, arguments: &mut Arguments) -> Fallible<TicketEdit> {
         title: value(arguments, "title")?,
         price: value(arguments, "price")?,
         details: DetailsEdit {
+            event_name: removable(arguments, "event")?,
             venue: removable(arguments, "venue")?,
             seat: removable(arguments, "seat")?,
             ..DetailsEdit::default()
         },
         timing: TimingEdit { zone: removable(arguments, "zone")?, ..TimingEdit::default() },
-        tagged: None,
+        ..TicketEdit::default()
     })
 }
 

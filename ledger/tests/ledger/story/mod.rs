@@ -46,6 +46,7 @@ mod door;
 mod edits;
 mod imports;
 mod journal;
+mod listings;
 mod names;
 mod organisers;
 mod payouts;
@@ -346,6 +347,7 @@ impl<S: Write> Story<S> {
                 self.printed_about_refunds(name, arguments)?
             }
             "offered" | "answers" => self.printed_checkout(name, arguments)?,
+            "listing" | "merge_effect" | "similar" => self.printed_listings(name, arguments)?,
             "staff" => self.printed_staff(arguments)?,
             "bookings" => self.printed_bookings(arguments)?,
             "receipts" => self.printed_receipts(arguments)?,

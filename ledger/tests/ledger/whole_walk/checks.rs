@@ -47,6 +47,7 @@ pub struct History {
     /// Each show's limit for a buyer, after the last entry.
     limits: BTreeMap<ShowId, u32>,
     add_on_limits: super::add_ons::Limits,
+    listings: super::listings::Listings,
     /// Every code that was ever valid, by the first ticket of its seat.
     codes: BTreeMap<TicketId, Vec<Code>>,
     /// The tickets whose keys a show knew after the last entry.
@@ -75,6 +76,7 @@ impl History {
         self.receipts.check(world, tally)?;
         super::days::check(world, tally)?;
         super::add_ons::check_offers(world)?;
+        self.listings.check(world, tally)?;
         self.bank_transfers.check(world, tally)?;
         self.version = world.state.meta().version;
         check_capacities(world)

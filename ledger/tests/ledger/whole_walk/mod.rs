@@ -12,6 +12,7 @@ mod ending;
 mod erasure;
 mod failure;
 mod frozen;
+mod listings;
 mod plan;
 mod provider;
 mod receipts;
@@ -61,6 +62,9 @@ const EXPECTED: &[&str] = &[
     "order_expired",
     "payment_in_progress",
     "seat_taken",
+    "show_merged",
+    "split_not_allowed",
+    "a part of a listing is locked",
     "ticket_admitted",
     "ticket_changed",
     "ticket_required",

@@ -12,7 +12,7 @@ use super::failure::Line;
 use super::world::World;
 
 /// The steps that change orders without naming them. The events of other steps may be those of the sweep.
-const INDIRECT: [&str; 11] = [
+const INDIRECT: [&str; 12] = [
     "AcceptTransfer",
     "BanUser",
     "CancelShow",
@@ -20,6 +20,7 @@ const INDIRECT: [&str; 11] = [
     "ChangeShow",
     "ClaimGuest",
     "ImportOrders",
+    "MergeShows",
     "MoveSeats",
     "PostponeOpenShow",
     "Tick",

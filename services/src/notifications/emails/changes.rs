@@ -1,5 +1,5 @@
-//! The email about a sold ticket whose date, place or seat the seller has corrected. The changes of a whole show
-//! are in [`notices`](super::notices).
+//! The email about a sold ticket whose date, place or seat its seller has corrected, or an operator. The changes of
+//! an organised show are in [`notices`](super::notices).
 
 use holdfast_events::wire::types::TicketStatus;
 use xxhash_rust::xxh3::xxh3_64;

@@ -8,6 +8,7 @@ mod box_office;
 mod changes;
 mod credit_notes;
 mod exchanges;
+mod listings;
 pub(super) mod locks;
 mod moved;
 pub(super) mod notices;
@@ -59,6 +60,7 @@ features! {
     changes,
     credit_notes,
     exchanges,
+    listings,
     locks,
     moved,
     orders,

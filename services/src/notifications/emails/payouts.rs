@@ -97,7 +97,7 @@ fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) 
         NewsKind::DeliveryReaddressed => !is_off && (is_sent || ms(deadline) > about.time_ms),
         NewsKind::DeliveryMissed => !is_sent && ms(deadline) <= about.time_ms,
         NewsKind::DeliveryStopped => !is_sent && is_off,
-        NewsKind::DeliveryPostponed => !is_off,
+        NewsKind::DeliveryPostponed | NewsKind::DeliveryMerged => !is_off,
         _ => !is_sent && !is_off && ms(deadline) > about.time_ms,
     };
     let (purchase, deadline) = order.deliveries(reader, wanted)?;
@@ -124,6 +124,10 @@ fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) 
         NewsKind::DeliveryPostponed => email("The event is postponed")
             .says("The shop has given these tickets the event's new date, and has told their buyer.")
             .says("The deadline for unsent tickets and the day on which you are paid follow that date."),
+        NewsKind::DeliveryMerged => email("The event is merged with another")
+            .says("The shop had two pages for this event. These tickets now have the other's name, venue and date.")
+            .says("Their buyer is told. The deadline for unsent tickets and the day on which you are paid follow that date.")
+            .says("If this is not the event of your tickets, tell the shop at once."),
         _ => return None,
     };
     Some(match reader == order.user_id {

@@ -6,7 +6,7 @@ use holdfast_model::services::UnsubscribeLink;
 use holdfast_model::tickets::TicketView;
 
 use super::prelude::*;
-use crate::notifications::orders::on_sale;
+use crate::notifications::orders::offered;
 
 const PRICE_CHANGED: Template = Template::limited("price-changed", "reminders");
 const OFFER: Template = Template::limited("offer", "offers");
@@ -104,5 +104,7 @@ fn about_ticket(
     view: &TicketView<'static>,
 ) -> EmailContent {
     let url = format!("{}/tickets/{ticket}", content.site);
-    EmailContent { unsubscribe: Some(Unsubscribe::Page(url.clone())), ..content }.lists(on_sale(view)).leads(label, url)
+    EmailContent { unsubscribe: Some(Unsubscribe::Page(url.clone())), ..content }
+        .lists(offered(&[view]))
+        .leads(label, url)
 }

@@ -15,8 +15,8 @@ use super::transfers::{resale, sent, transfer};
 use super::*;
 
 /// The emails of the back office, which stay English.
-const TO_SELLERS: [&str; 6] =
-    ["sale", "sale-refunded", "refund-asked", "payout", "bank-sale-overdue", "bank-account-changed"];
+const TO_SELLERS: [&str; 7] =
+    ["sale", "sale-refunded", "refund-asked", "payout", "listing", "bank-sale-overdue", "bank-account-changed"];
 /// The names and texts that sellers have typed in these tests.
 const TYPED: &str = "Dodgers Giants Oracle Park Quartet Wigmore Hall Riverside Ltd Quay Basel Gala";
 

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use holdfast_events::memory::Faults;
-use holdfast_ledger::event::EventType;
+use holdfast_ledger::event::{EventType, News};
 use holdfast_services::notifications::SentLog;
 use holdfast_services::notifications::transport::DirectoryTransport;
 use serde_json::json;
@@ -22,6 +22,7 @@ async fn every_email_reads_as_agreed() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
     let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
     routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
+    listings::withdrawn(&routes, Some("The venue has no row 4."));
     let dir = tempfile::tempdir().expect("a directory");
     let post = Arc::new(DirectoryTransport::new(dir.path()).expect("a directory"));
     let mut running = Running::start(&routes, post, SentLog::memory(100), false).await;
@@ -42,6 +43,7 @@ async fn every_email_reads_as_agreed() {
         ("corrected", corrected(5)),
         ("price-changed", price_changed("Dodgers @ Giants", 4, 4)),
         ("offer", offered()),
+        ("listing", listings::news(News::TicketsBarred(ticket()))),
         ("key-created", key_created()),
         ("reset", link_asked_for(EventType::UserResetRequested, 2, 50)),
         ("verification", link_asked_for(EventType::UserVerificationRequested, 3, 51)),

@@ -4,6 +4,7 @@ mod alerts;
 mod bank_transfers;
 mod exchanges;
 mod languages;
+mod listings;
 mod mails;
 mod notices;
 mod organisers;

@@ -260,6 +260,7 @@ async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
         (seller(), News::DeliveryDisputed(order()), later, Some(past), Some("disputes this payment")),
         (seller(), News::DeliveryDisputeClosed(order()), later, None, Some("has decided the dispute")),
         (seller(), News::DeliveryPostponed(order()), later, None, Some("new date")),
+        (seller(), News::DeliveryMerged(order()), later, None, Some("two pages for this event")),
         (seller(), News::DeliveryStopped(order()), later, None, None),
     ] {
         let (routes, mut line) = (two_seats(&[]), seat(ticket()));

@@ -54,6 +54,7 @@ impl Change {
         let present_minor = present.minor_in(&ticket.currency).ok_or("Its price cannot be read")?;
         let new_minor = match self {
             Change::OffSale if ticket.is_withdrawn() => return Err("It is off sale already"),
+            Change::OnSale if ticket.withdrawn_by_operator => return Err("The shop has withdrawn it"),
             Change::OnSale if !ticket.is_withdrawn() => return Err("It is on sale already"),
             Change::OffSale | Change::OnSale => return Ok(present_minor),
             _ if ticket.is_withdrawn() => return Err("It is off sale. Put it on sale again first"),

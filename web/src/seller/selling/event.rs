@@ -21,7 +21,7 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::money;
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Seat, ShowList, Ticket};
+use crate::ui::views::{Listing, Seat, ShowList, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 /// Tickets on one page, which change together.
@@ -240,11 +240,14 @@ pub async fn confirm(visit: Visit, Path(address): Path<Address>, form: Form) -> 
     let steps = form.get("steps").split_whitespace().filter_map(|step| step.split_once('='));
     let steps: Vec<(String, String)> =
         steps.take(TICKETS_MAX).map(|(ticket, price)| (ticket.to_string(), price.to_string())).collect();
+    let whole = whole_listings(&before, &steps);
     let mut results = Vec::with_capacity(steps.len());
     for part in steps.chunks(AT_ONCE) {
         let asked: Vec<_> = part
             .iter()
-            .map(|(ticket, price)| make(visit.api.clone(), form.get("do").to_string(), ticket.clone(), price.clone()))
+            .map(|(ticket, price)| {
+                make(visit.api.clone(), form.get("do").into(), ticket.clone(), price.clone(), whole.contains(ticket))
+            })
             .collect();
         results.extend(join_all(asked).await);
     }
@@ -272,12 +275,26 @@ pub async fn confirm(visit: Visit, Path(address): Path<Address>, form: Form) -> 
     ok(&EventPage { done, ..after })
 }
 
-/// Changes one ticket.
-async fn make(api: Api, change: String, ticket: String, price: String) -> Result<(), PageError> {
+/// Returns the tickets whose whole listing gets the same change.
+fn whole_listings(page: &EventPage, steps: &[(String, String)]) -> BTreeSet<String> {
+    let prices: BTreeMap<&String, &String> = steps.iter().map(|(ticket, price)| (ticket, price)).collect();
+    let sold: BTreeSet<&String> = page.sold.iter().map(|ticket| &ticket.id).collect();
+    let is_whole = |ticket: &&Ticket| {
+        let is_alike = |other: String| sold.contains(&other) || prices.get(&other) == prices.get(&ticket.id);
+        let others = ticket.listing.as_ref().filter(|_| ticket.can_be_priced() && !ticket.withdrawn_by_operator);
+        others.is_some_and(|listing| listing.ticket_ids.iter().map(ToString::to_string).all(is_alike))
+    };
+    page.tickets.iter().filter(is_whole).map(|ticket| ticket.id.clone()).collect()
+}
+
+/// Changes one ticket, or in one step its `whole` listing, so that no buyer meets half a change.
+async fn make(api: Api, change: String, ticket: String, price: String, whole: bool) -> Result<(), PageError> {
     let path = format!("/api/tickets/{}", encoded(&ticket));
     let asked = match change.as_str() {
+        "off" if whole => api.delete(Listing::api_path(&ticket)),
         "off" => api.delete(path),
         "on" => api.post(format!("{path}/relist"), json!({ "price": null })),
+        _ if whole => api.put(Listing::api_path(&ticket), json!({ "price": price })),
         _ => api.put(format!("{path}/next-price"), json!({ "price": price })),
     };
     asked.uncounted().send().await.map(|_| ())

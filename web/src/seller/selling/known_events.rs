@@ -20,7 +20,7 @@ pub struct KnownEvent {
 }
 
 impl KnownEvent {
-    fn of(seat: &Seat, currency: &str, is_open: bool) -> KnownEvent {
+    pub fn of(seat: &Seat, currency: &str, is_open: bool) -> KnownEvent {
         let details = [seat.starts().map(|starts| starts.text), seat.venue.as_deref().map(str::to_string)];
         KnownEvent {
             name: seat.event_name.as_deref().unwrap_or_default().to_string(),

@@ -19,17 +19,20 @@ mod kept;
 mod kept_seats;
 mod known_events;
 pub mod listed;
+mod listing;
 mod moved_seats;
 mod new_show;
 mod price_rows;
 mod prices;
 mod production;
 mod questions;
+pub mod remarks;
 pub mod sale_actions;
 mod sales;
 mod sales_totals;
 mod seller_name;
 pub mod show;
+mod similar_events;
 mod snippets;
 mod stats;
 mod tasks;
@@ -91,6 +94,7 @@ pub fn show_routes() -> PageRoutes {
         .page("/sell/shows/{id}/kept", Load::Exempt, kept::show)
         .form("/sell/shows/{id}/kept", "/change", Load::Exempt, kept::change)
         .merge(discounts::routes())
+        .merge(listing::routes())
         .merge(venue_map::routes())
 }
 

@@ -7,16 +7,19 @@ use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_intake::price::Price;
 use holdfast_intake::{moment, seats};
-use http::{HeaderMap, Uri};
+use holdfast_model::listings::FaceValuesName;
+use http::{HeaderMap, StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::known_events::{self, KnownEvents};
 use super::new_show::presets::usual_currency;
-use crate::client::api::encoded;
+use super::remarks::{self, FACE_VALUE, NOTE};
+use super::similar_events::{COMPARED, SimilarEvents};
+use crate::client::api::{encoded, query};
 use crate::client::error::{FieldError, PageError};
 use crate::shop::listing_link::FOR_EVENT;
-use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, KEPT, TYPED, fresh_key};
 use crate::ui::money::AmountExt;
 use crate::ui::price::{self, PriceText};
@@ -31,7 +34,7 @@ const TEXTS: [&str; 5] = ["eventName", "venue", "section", "row", "seat"];
 /// The box that keeps a ticket on sale after its event has begun.
 const SELLS_AFTER_START: &str = "sellsAfterStart";
 /// Fields that the form of a ticket shows.
-const FIELDS: [&str; 13] = [
+const FIELDS: [&str; 16] = [
     "delivery",
     "title",
     "price",
@@ -45,10 +48,13 @@ const FIELDS: [&str; 13] = [
     "saleEndsAt",
     "timeZone",
     SELLS_AFTER_START,
+    NOTE,
+    FACE_VALUE,
+    "split",
 ];
 
 /// Fields that the form for a known event shows.
-const SEAT_FIELDS: [&str; 4] = ["section", "row", "seat", "price"];
+const SEAT_FIELDS: [&str; 7] = ["section", "row", "seat", "price", NOTE, FACE_VALUE, "split"];
 
 #[derive(Template)]
 #[template(path = "ticket_form.html")]
@@ -68,12 +74,18 @@ struct TicketFormPage {
     others: Vec<Ticket>,
     /// How the seller is paid.
     terms: Option<String>,
+    /// `None` until tickets can have notes, face values and listings.
+    face_values: Option<FaceValuesName>,
+    similar: SimilarEvents,
 }
 
 impl TicketFormPage {
     fn new(visit: &Visit, form_state: FormState, ticket: Option<Ticket>) -> TicketFormPage {
         let shown: &[&str] = if form_state.is(KEPT, FOR_EVENT) { &SEAT_FIELDS } else { &FIELDS };
-        let alerts = form_state.errors_beside(shown).into_iter().map(str::to_string).collect();
+        let is_final = |name: &&str| [NOTE, FACE_VALUE].contains(name) && ticket.as_ref().is_some_and(Ticket::is_sold);
+        let shown: Vec<&str> = shown.iter().copied().filter(|name| !is_final(name)).collect();
+        let alerts = form_state.errors_beside(&shown).into_iter().map(str::to_string).collect();
+        let similar = SimilarEvents { events: Vec::new(), compared: form_state.value(COMPARED).into() };
         let chrome = Chrome::new(visit, "sell");
         // The price that a ticket has needs no words.
         let saved = ticket.as_ref().and_then(|ticket| ticket.price.exact(&ticket.currency));
@@ -89,7 +101,14 @@ impl TicketFormPage {
             known: KnownEvents::default(),
             others: Vec::new(),
             terms: None,
+            face_values: None,
+            similar,
         }
+    }
+
+    async fn respond(self, visit: &Visit, status: StatusCode) -> Result<Response, PageError> {
+        let face_values = remarks::face_values(visit).await;
+        page(status, &TicketFormPage { face_values, ..self })
     }
 
     /// Returns the form again, with the errors. A price that the seller has read in words is not asked about again.
@@ -119,6 +138,10 @@ impl TicketFormPage {
         self.ticket.as_ref().is_some_and(Ticket::has_buyer)
     }
 
+    fn is_sold(&self) -> bool {
+        self.ticket.as_ref().is_some_and(Ticket::is_sold)
+    }
+
     fn is_sent_by_seller(&self) -> bool {
         self.ticket.as_ref().is_some_and(|ticket| ticket.seat.is_sent_by_seller())
     }
@@ -144,13 +167,9 @@ pub async fn new(visit: Visit, uri: Uri, headers: HeaderMap) -> Result<Response,
     let known = if form_state.is("eventName", "") { KnownEvents::read(&visit, q.trim()).await.ok() } else { None };
     let others = known_events::cheapest(&visit, form_state.value("show")).await;
     let terms = crate::seller::payouts::terms(&visit).await?.sentence();
-    ok(&TicketFormPage {
-        kept,
-        terms,
-        known: known.unwrap_or_default(),
-        others,
-        ..TicketFormPage::new(&visit, form_state, None)
-    })
+    let known = known.unwrap_or_default();
+    let shown = TicketFormPage { kept, terms, known, others, ..TicketFormPage::new(&visit, form_state, None) };
+    shown.respond(&visit, StatusCode::OK).await
 }
 
 /// `POST /tickets/new`
@@ -158,20 +177,28 @@ pub async fn create(visit: Visit, form: Form) -> Result<Response, PageError> {
     if visit.is_signed_out() {
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &FIELDS))));
     }
-    let (price, mut body) = match typed(&form, None) {
+    let (price, mut body) = match typed(&visit, &form, None) {
         Ok(typed) => typed,
-        Err(error) => return page(error.status, &TicketFormPage::refused(&visit, &form, &error, None)),
+        Err(error) => return TicketFormPage::refused(&visit, &form, &error, None).respond(&visit, error.status).await,
     };
     let others = known_events::cheapest(&visit, form.get("show")).await;
     let usual: Vec<Price> = others.iter().filter_map(|other| other.price.exact(&other.currency)).collect();
-    if let Some(price_text) = PriceText::question(&form, price, &usual).filter(|_| !visit.api.is_barred()) {
-        return ok(&TicketFormPage { price_text, ..TicketFormPage::new(&visit, form.form_state(), None) });
+    let (question, similar) =
+        (PriceText::question(&form, price, &usual), SimilarEvents::of(&visit, &form, &body).await);
+    let has_similar = !similar.events.is_empty() && form.get(KEPT) != FOR_EVENT;
+    if (question.is_some() || has_similar) && !visit.api.is_barred() {
+        let (price_text, shown) = (question.unwrap_or_else(|| PriceText::of(price)), form.form_state());
+        let shown = TicketFormPage { price_text, ..TicketFormPage::new(&visit, shown, None) };
+        let shown = if has_similar { TicketFormPage { similar, ..shown } } else { shown };
+        return shown.respond(&visit, StatusCode::OK).await;
     }
     body.insert("currency".into(), json!(form.get("currency")));
     match list(&visit, &form, body).await {
         Ok(next) => Ok(go(&next)),
         Err(error) if error.is_correctable() => {
-            page(error.status, &TicketFormPage::refused(&visit, &form, &error, None))
+            let mut shown = TicketFormPage::refused(&visit, &form, &error, None);
+            shown.similar.events = SimilarEvents::merged_into(&visit, &form, &error).await;
+            shown.respond(&visit, error.status).await
         }
         Err(error) => Err(error),
     }
@@ -192,11 +219,16 @@ async fn list(visit: &Visit, form: &Form, mut body: Map<String, Value>) -> Resul
         Value::Object(body.clone())
     };
     let tickets = Value::Array(labels.iter().map(with_seat).collect());
+    let split = if visit.is_raised { form.get("split") } else { "" };
+    let listing = format!("/api/tickets/bulk{}", query(&[("split", split)]));
     // The check comes first, so that one taken seat lists none of the others.
-    for (path, key) in [("/api/tickets/bulk?check=true", ""), ("/api/tickets/bulk", form.get("key"))] {
+    for (path, key) in [("/api/tickets/bulk?check=true", ""), (listing.as_str(), form.get("key"))] {
         let lines: Vec<BulkLine> = visit.api.post(path, tickets.clone()).once(key).json().await?;
         let mut errors = lines.iter().zip(&labels).filter_map(|(line, label)| Some((line.errors.first()?, label)));
         if let Some((error, label)) = errors.next() {
+            if error.code == "show_merged" {
+                return Err(PageError::conflict(&error.code, &error.message));
+            }
             let listed = lines.iter().filter(|line| line.id.is_some()).count();
             let others = if listed == 0 { String::new() } else { format!(". {listed} of the others are on sale now") };
             return Err(PageError::field(
@@ -220,13 +252,16 @@ struct BulkLine {
 
 /// Returns the price, and the members that new and edited tickets share. An empty field removes the value that the
 /// ticket had.
-fn typed(form: &Form, saved: Option<&Ticket>) -> Result<(Price, Map<String, Value>), PageError> {
+fn typed(visit: &Visit, form: &Form, saved: Option<&Ticket>) -> Result<(Price, Map<String, Value>), PageError> {
     let (price, times) = (price::typed(form, form.get("currency")), typed_times(form, saved));
     let mut wrong: Vec<PageError> = Vec::new();
     let price = price.map_err(|error| wrong.push(error)).ok();
     let times = times.map_err(|error| wrong.push(error)).ok();
-    let Some((price, times)) = price.zip(times) else { return Err(PageError::together(wrong)) };
-    let mut body = Map::new();
+    let remarks = if visit.is_raised { remarks::typed(form, form.get("currency")) } else { Ok(Map::new()) };
+    let remarks = remarks.map_err(|error| wrong.push(error)).ok();
+    let (Some(price), Some(times), Some(mut body)) = (price, times, remarks) else {
+        return Err(PageError::together(wrong));
+    };
     // A ticket for an event needs no separate title.
     let title = given(form.get("title")).unwrap_or(form.get("eventName"));
     body.insert("title".into(), json!(title));
@@ -274,7 +309,9 @@ pub async fn edit(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let carried = FormState::carried(&uri);
     let kept = carried.is_some();
     let form_state = carried.unwrap_or_else(|| form_state_of(&ticket));
-    ok(&TicketFormPage { kept, ..TicketFormPage::new(&visit, form_state, Some(ticket)) })
+    TicketFormPage { kept, ..TicketFormPage::new(&visit, form_state, Some(ticket)) }
+        .respond(&visit, StatusCode::OK)
+        .await
 }
 
 /// Returns the form of a ticket as it is saved.
@@ -297,6 +334,8 @@ fn form_state_of(ticket: &Ticket) -> FormState {
         ("timeZone", if is_timed { zone.name() } else { "" }),
         ("delivery", if ticket.seat.is_sent_by_seller() { "seller" } else { "code" }),
         (SELLS_AFTER_START, if ticket.sells_after_start { "yes" } else { "" }),
+        (NOTE, ticket.note.as_deref().unwrap_or_default()),
+        (FACE_VALUE, &ticket.face_value.map(|amount| amount.plain(&ticket.currency)).unwrap_or_default()),
     ])
 }
 
@@ -308,19 +347,22 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     let ticket = own(&visit, &id).await?;
     let edits = form.edits(&form_state_of(&ticket));
     let form = &edits.form;
-    let (price, body) = match edits.check().and_then(|()| typed(form, Some(&ticket))) {
+    let (price, body) = match edits.check().and_then(|()| typed(&visit, form, Some(&ticket))) {
         Ok(typed) => typed,
-        Err(error) => return page(error.status, &TicketFormPage::refused(&visit, form, &error, Some(ticket))),
+        Err(error) => {
+            return TicketFormPage::refused(&visit, form, &error, Some(ticket)).respond(&visit, error.status).await;
+        }
     };
     let usual = ticket.price.exact(&ticket.currency);
     if let Some(price_text) = PriceText::question(form, price, usual.as_slice()).filter(|_| !visit.api.is_barred()) {
-        return ok(&TicketFormPage { price_text, ..TicketFormPage::new(&visit, form.form_state(), Some(ticket)) });
+        let shown = TicketFormPage { price_text, ..TicketFormPage::new(&visit, form.form_state(), Some(ticket)) };
+        return shown.respond(&visit, StatusCode::OK).await;
     }
     let path = format!("/api/tickets/{}", encoded(&id));
     match visit.api.put(path, Value::Object(body)).matching(ticket.version).send().await {
         Ok(_) => Ok(go(&format!("/tickets/{}?done=saved", encoded(&id)))),
         Err(error) if error.is_correctable() => {
-            page(error.status, &TicketFormPage::refused(&visit, form, &error, Some(ticket)))
+            TicketFormPage::refused(&visit, form, &error, Some(ticket)).respond(&visit, error.status).await
         }
         Err(error) => Err(error),
     }

@@ -2,7 +2,8 @@
 
 use holdfast_language::t;
 use holdfast_model::display;
-use holdfast_model::labels::in_one_line;
+use holdfast_model::labels::{in_one_line, seats_label};
+use serde_json::{Value, json};
 
 use crate::ui::money;
 use crate::ui::money::AmountExt;
@@ -10,6 +11,8 @@ use crate::ui::views::Ticket;
 
 /// Precedes the kind of a group in its form field.
 const KIND: &str = "kind:";
+/// Marks the form field of tickets that were listed together, and so have no line.
+const LISTED: &str = "listed";
 
 /// Adjacent seats, or interchangeable tickets without seat numbers.
 pub struct Group {
@@ -27,6 +30,7 @@ impl Group {
     pub fn place(&self) -> String {
         let (first, last) = (self.first(), &self.tickets[self.tickets.len() - 1]);
         match (seat_number(first), &last.seat.seat) {
+            (Some(_), _) if !self.is_adjacent() => self.scattered_places(),
             (Some(_), Some(other)) if self.tickets.len() > 1 => {
                 let range = format!("{}–{other}", first.seat.seat.as_deref().unwrap_or_default());
                 display::seats(
@@ -38,6 +42,30 @@ impl Group {
             (Some(_), _) => first.place(),
             (None, _) => in_one_line(&[first.title.clone(), first.seat.place_beside(&first.title)]),
         }
+    }
+
+    fn is_adjacent(&self) -> bool {
+        self.tickets.windows(2).all(|pair| {
+            let next = seat_number(&pair[0]).map(|(letters, number)| (letters, number.saturating_add(1)));
+            is_same_row(&pair[0], &pair[1]) && next == seat_number(&pair[1])
+        })
+    }
+
+    /// Names each seat of a listing whose seats do not follow each other.
+    fn scattered_places(&self) -> String {
+        let of_row = |row: &[Ticket]| {
+            let labels: Vec<&str> = row.iter().filter_map(|ticket| ticket.seat.seat.as_deref()).collect();
+            let seat = &row[0].seat;
+            seats_label(seat.section.as_deref().unwrap_or_default(), seat.row.as_deref().unwrap_or_default(), &labels)
+        };
+        in_one_line(&self.tickets.chunk_by(is_same_row).map(of_row).collect::<Vec<_>>())
+    }
+
+    /// Returns the different notes and face values of its tickets.
+    pub fn remarks(&self) -> String {
+        let mut remarks: Vec<String> = self.tickets.iter().map(Ticket::remarks).collect();
+        remarks.dedup();
+        in_one_line(&remarks)
     }
 
     /// Returns what the titles of numbered seats add to the event and the place, such as `Behind a pillar`.
@@ -81,8 +109,24 @@ impl Group {
     /// Returns its form field, with the prices that the buyer sees: `ID=62.00 ID=62.00`, and the kind if it has one.
     pub fn field(&self) -> String {
         let seats = self.tickets.iter().map(|ticket| format!("{}={}", ticket.id, ticket.price.plain(&ticket.currency)));
-        seats.chain(self.kind.map(|kind| format!("{KIND}{kind}"))).collect::<Vec<_>>().join(" ")
+        let listed = self.tickets.iter().any(|ticket| ticket.listing.is_some()).then(|| LISTED.to_string());
+        seats.chain(listed).chain(self.kind.map(|kind| format!("{KIND}{kind}"))).collect::<Vec<_>>().join(" ")
     }
+}
+
+fn is_same_row(one: &Ticket, other: &Ticket) -> bool {
+    (&one.seat.section, &one.seat.row) == (&other.seat.section, &other.seat.row)
+}
+
+/// Returns whether the tickets in a group's form field have lines.
+pub fn has_lines(field: &str) -> bool {
+    !field.split_whitespace().any(|word| word == LISTED)
+}
+
+/// Returns the body of an order for the tickets in a group's form field, at the prices that were shown.
+pub fn order_of(field: &str) -> Value {
+    let line = |(id, price): (&str, &str)| json!({ "ticketId": id, "price": price });
+    json!({ "tickets": lines_of(field).into_iter().map(line).collect::<Vec<_>>() })
 }
 
 /// Returns the ticket ids and prices in a group's form field.

@@ -152,6 +152,7 @@ impl SeatMap {
     pub fn of_tickets<'a>(
         show: &Show,
         tickets: impl Iterator<Item = &'a Ticket>,
+        venue: Arc<MapView>,
         mut view: View,
     ) -> Result<SeatMap, PageError> {
         let seats = NumberedSeats::new(tickets.filter(|ticket| ticket.currency == show.currency.code()));
@@ -159,7 +160,7 @@ impl SeatMap {
         let plan =
             has_seats(&mut view, seats.count(), &sections)?.then(|| Arc::new(seats.plan(view.section.as_deref())));
         let legend = Legend::of_prices(&seats.prices(), show.currency.code());
-        let map = SeatMap::new(show.path(), view, legend, &sections, plan, Arc::default())?;
+        let map = SeatMap::new(show.path(), view, legend, &sections, plan, venue)?;
         Ok(SeatMap { is_open: show.closed.is_none(), ..map })
     }
 

@@ -6,7 +6,7 @@
 pub mod code;
 pub mod dates;
 mod drawn_seats;
-mod groups;
+pub mod groups;
 mod heading;
 mod held;
 mod kept;

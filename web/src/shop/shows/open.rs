@@ -8,14 +8,15 @@ use axum::extract::Path;
 use axum::response::Response;
 use holdfast_intake::price::{self, Expected, Price};
 use holdfast_language::t;
+use holdfast_model::seat_maps::VenuePictureView;
 use http::request::Parts;
 use serde::Deserialize;
-use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::groups::{Group, kind_of, lines_of, price_minor};
+use super::groups::{Group, has_lines, kind_of, lines_of, order_of, price_minor};
 use super::heading::{Heading, quantities};
 use super::held::{self, HeldTickets};
+use super::plan_cache::PlanCache;
 use super::stock::{GROUPS_MAX, Stock, TOGETHER_MAX};
 use super::stock_cache::StockCache;
 use crate::client::api::{encoded, query};
@@ -26,7 +27,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{AmountExt, Count};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Seat, Show, Ticket};
+use crate::ui::views::{Seat, Show, Ticket, quantities_label};
 use crate::ui::visit::{Visit, go, sign_in_to};
 use crate::ui::when::MomentExt;
 
@@ -46,6 +47,7 @@ pub struct OpenShow {
     pub free: u64,
     /// Read only if the visitor can buy nothing.
     pub held: HeldTickets,
+    pub venue: Option<VenuePictureView>,
 }
 
 impl OpenShow {
@@ -57,6 +59,7 @@ impl OpenShow {
             stock: visit.pages.cache::<StockCache>().get(visit, show).await?,
             free: show.free.into(),
             held: HeldTickets::default(),
+            venue: visit.pages.cache::<PlanCache>().open_venue(visit, show.id).await.picture.clone(),
         };
         if listing.free <= listing.own(visit) && show.locked > 0 && show.closed.is_none() {
             let path = format!("/api/shows/{}/tickets?status=locked&limit={}", show.id, held::SHOWN_MAX);
@@ -122,6 +125,7 @@ pub struct OpenPage {
     /// Tickets on sale that belong to the visitor.
     own: Count,
     held: HeldTickets,
+    venue: Option<VenuePictureView>,
     /// The form by which visitors sell their own tickets for the show.
     sell: String,
     stock: Arc<Stock>,
@@ -139,7 +143,19 @@ pub struct OpenPage {
 
 impl OpenPage {
     fn quantities(&self) -> Vec<(usize, bool)> {
-        quantities(self.wanted, TOGETHER_MAX)
+        let mut all = quantities(self.wanted, TOGETHER_MAX);
+        all.retain(|(size, is_wanted)| {
+            *is_wanted || self.stock.sizes.as_ref().is_none_or(|sizes| sizes.contains(size))
+        });
+        all
+    }
+
+    /// Says what to try if there is no group of the wanted size.
+    fn advice(&self) -> String {
+        match &self.stock.sizes {
+            Some(sizes) => t!("listing-try-quantities", quantities = quantities_label(sizes)),
+            None => t!("event-try-fewer-hold-second").into(),
+        }
     }
 
     /// Returns the path of the seat map, if there is one.
@@ -154,7 +170,8 @@ impl OpenPage {
 
     /// Returns a value that changes with the offers, so that an open page replaces their form.
     fn state(&self) -> u64 {
-        let offers: String = self.groups.iter().map(|group| format!("{} {}\n", group.place(), group.total())).collect();
+        let offer = |group: &Group| format!("{} {}{}\n", group.place(), group.total(), group.remarks());
+        let offers: String = self.groups.iter().map(offer).collect();
         xxh3_64(offers.as_bytes())
     }
 
@@ -164,9 +181,9 @@ impl OpenPage {
         filters.into_iter().filter(|(_, value)| !value.is_empty()).collect()
     }
 
-    /// Responds with the page and the reason why a group was not locked.
-    pub fn rejected(mut self, error: &PageError) -> Result<Response, PageError> {
-        let locked = error.member("ticketId").filter(|_| error.code() == "ticket_reserved");
+    /// Responds with the page and the reason why the group in a form's `field` was not locked.
+    pub fn rejected(mut self, field: &str, error: &PageError) -> Result<Response, PageError> {
+        let locked = error.member("ticketId").filter(|_| error.code() == "ticket_reserved" && has_lines(field));
         self.lost = locked.map(|ticket| format!("/tickets/{}", encoded(&ticket)));
         self.alert = match error.code() {
             "price_changed" => t!("event-price-changed-meanwhile-nothing-held").into(),
@@ -182,7 +199,7 @@ impl OpenPage {
 
 pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage {
     let own = listing.own(visit);
-    let OpenShow { heading, seat, currency, stock, free, held } = listing;
+    let OpenShow { heading, seat, currency, stock, free, held, venue } = listing;
     let section = asked.section.trim();
     let mut form_state = FormState::of(&[("section", section), ("maxPrice", asked.max_price.trim())]);
     let highest = asked.highest(&currency).map_err(|error| form_state.add_error(&error)).unwrap_or_default();
@@ -193,8 +210,10 @@ pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage 
     };
     let mut wanted = if asked.tickets == 0 { 2 } else { asked.tickets.min(TOGETHER_MAX) };
     let mut groups = stock.groups(wanted, is_wanted);
-    if groups.is_empty() && asked.tickets == 0 {
-        (wanted, groups) = (1, stock.groups(1, is_wanted));
+    for &size in stock.sizes.as_deref().unwrap_or(&[1]) {
+        if groups.is_empty() && asked.tickets == 0 {
+            (wanted, groups) = (size, stock.groups(size, is_wanted));
+        }
     }
     OpenPage {
         chrome: Chrome::new(visit, "home"),
@@ -202,6 +221,7 @@ pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage 
         left: Count(free.saturating_sub(own)),
         own: Count(own),
         held,
+        venue,
         sell: form_for(&seat, &currency),
         stock,
         wanted,
@@ -216,9 +236,7 @@ pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage 
 
 /// Locks the tickets in a group's form field as one order, at the prices that were shown. Returns the order's page.
 async fn lock(visit: &Visit, field: &str, key: &str) -> Result<Response, PageError> {
-    let line = |(id, price): (&str, &str)| json!({ "ticketId": id, "price": price });
-    let tickets: Vec<Value> = lines_of(field).into_iter().map(line).collect();
-    Ok(placing::replacing(visit, "/api/orders", json!({ "tickets": tickets }), key).await?.lead_on(|_| ""))
+    Ok(placing::replacing(visit, "/api/orders", order_of(field), key).await?.lead_on(|_| ""))
 }
 
 /// `POST /shows/{id}/hold`: locks the chosen group. Tickets without seat numbers that another buyer has just taken are
@@ -257,7 +275,7 @@ async fn hold_group(visit: Visit, id: String, form: Form) -> Result<Response, Pa
         let kind = kind_of(&field).filter(|_| is_lost && retries < RETRIES_MAX);
         match kind.and_then(|kind| listing.stock.group_of_kind(kind, lines_of(&field).len())) {
             Some(group) => (field, retries) = (group.field(), retries + 1),
-            None => return page_of(&visit, listing, &asked).rejected(&error),
+            None => return page_of(&visit, listing, &asked).rejected(&field, &error),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use axum::extract::{Path, Query};
 use axum::response::Response;
+use holdfast_ledger::id::ShowId;
 use http::Uri;
 
 use super::code::BuyersShow;
@@ -29,16 +30,20 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     ok(&open::page_of(&visit, OpenShow::of_show(&visit, &show).await?, &asked))
 }
 
-/// Returns the show that has the tickets of a deserted one now.
+fn leads_to(show: &Show) -> Option<ShowId> {
+    show.merged_into_id.or(show.successor_id.filter(|_| show.is_deserted()))
+}
+
+/// Returns the show that has the tickets of a deserted or merged one now.
 async fn successor(visit: &Visit, show: &Show) -> Result<Option<Show>, PageError> {
-    let mut next = show.successor_id.filter(|_| show.is_deserted());
+    let (mut next, is_merged) = (leads_to(show), show.merged_into_id.is_some());
     for _ in 0..MOVES_MAX {
         let Some(id) = next else { break };
         let show = visit.api.show(id).await?;
-        if !show.is_deserted() {
+        next = leads_to(&show);
+        if next.is_none() && (is_merged || !show.is_deserted()) {
             return Ok(Some(show));
         }
-        next = show.successor_id;
     }
     Ok(None)
 }

@@ -11,6 +11,7 @@ use super::plan::{Plan, Segment};
 use crate::client::api::{Api, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::cache::{Cached, KeyedCache};
+use crate::ui::visit::Visit;
 
 /// A plan with more seats shows its sections first.
 pub const WHOLE_SEATS_MAX: u64 = 1_000;
@@ -66,6 +67,11 @@ impl PlanCache {
     /// Returns the shape and the picture of a show's venue. `api` is an anonymous client.
     pub async fn venue(&self, api: &Api, show: ShowId) -> Result<Arc<MapView>, PageError> {
         self.venues.entry(&show.to_string()).get(|_| read_venue(api, show)).await
+    }
+
+    /// Like [`PlanCache::venue`] for an open show, whose pages work without it.
+    pub async fn open_venue(&self, visit: &Visit, show: ShowId) -> Arc<MapView> {
+        if visit.is_raised { self.venue(&visit.public_api(), show).await.unwrap_or_default() } else { Arc::default() }
     }
 }
 

@@ -14,6 +14,7 @@ use super::kept::KeptChoice;
 use super::kinds::{Kind, NAMED, SEEN_DISCOUNT, STANDARD, check_discount, quantity_of, standing_parties};
 use super::map::SeatMap;
 use super::offer::Offer;
+use super::plan_cache::PlanCache;
 use super::refusal;
 use super::seat_prices::{PRICE, SeatPrices, lacks_price, order_lines};
 use super::stock_cache::StockCache;
@@ -28,7 +29,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::steps::STEPS;
-use crate::ui::views::Show;
+use crate::ui::views::{Listing, Show};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]
@@ -88,7 +89,8 @@ async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, Page
         SeatMap::of_plan(visit, &show, view).await?
     } else {
         let stock = visit.pages.cache::<StockCache>().get(visit, &show).await?;
-        SeatMap::of_tickets(&show, stock.untaken().into_iter().filter(|ticket| !visit.is(&ticket.user_id)), view)?
+        let venue = visit.pages.cache::<PlanCache>().open_venue(visit, show.id).await;
+        SeatMap::of_tickets(&show, stock.untaken().into_iter().filter(|it| !visit.is(&it.user_id)), venue, view)?
     };
 
     let admission = Admission::read(visit, &show).await;
@@ -211,6 +213,10 @@ async fn rejected(visit: &Visit, id: &str, uri: &Uri, form: &Form, error: PageEr
             alert = shown.replace_lost(&lost);
         }
         alert
+    } else if error.code() == "split_not_allowed" {
+        // Every rule allows all free tickets of its listing.
+        shown.map.ticked.extend(Listing::read(&visit.api, &lost).await?.free().into_iter().map(|ticket| ticket.id));
+        format!("{} {}", refusal_message(&error), t!("listing-others-are-ticked"))
     } else if error.code() == "price_not_available" && !shown.code.problem.is_empty() {
         shown.code.problem.into()
     } else if ["price_changed", "above_max_price"].contains(&error.code()) {

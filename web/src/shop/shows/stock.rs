@@ -4,11 +4,14 @@
 //! seller, title, area and price agree, and each such kind is offered once. A seller's own code is never together with
 //! a ticket that its seller sends. No ticket is in two groups. The cheapest
 //! groups come first, and of equally cheap ones those that leave no single seat next to them.
+//!
+//! A listing whose seller restricts the quantities is a run of its own, which is offered once and only in those.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::{Mutex, MutexGuard, OnceLock};
 
+use holdfast_ledger::entities::Split;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::groups::{Group, price_minor, seat_number};
@@ -21,12 +24,14 @@ pub const TOGETHER_MAX: usize = 8;
 /// Sections from which the visitor chooses.
 const SECTIONS_MAX: usize = 500;
 
-/// Adjacent seats, or all tickets of one kind.
+/// Adjacent seats, all tickets of one kind, or those of a listing with a rule.
 #[derive(Clone)]
 struct Run {
     tickets: Range<usize>,
-    /// `None` for numbered seats.
+    /// `None` for numbered seats and listings.
     kind: Option<u64>,
+    /// All tickets of its listing, if that has a rule.
+    listing: Option<Range<usize>>,
 }
 
 pub struct Stock {
@@ -39,12 +44,17 @@ pub struct Stock {
     taken: Mutex<BTreeSet<String>>,
     by_seller: BTreeMap<String, u64>,
     pub sections: Vec<String>,
+    /// The sizes for which there are groups, if a listing has a rule.
+    pub sizes: Option<Vec<usize>>,
     /// More tickets are on sale than were read.
     pub is_cut: bool,
 }
 
 /// Returns what all tickets of a run have in common, and the ticket's seat number.
 fn position(ticket: &Ticket) -> (String, Option<u32>) {
+    if let Some(listing) = ticket.listing.as_ref().filter(|_| ticket.split() != Split::Any) {
+        return (format!("{:?}", listing.ticket_ids.first()), None);
+    }
     let seat = &ticket.seat;
     let [venue, section, row, label] =
         [&seat.venue, &seat.section, &seat.row, &seat.seat].map(|text| text.as_deref().unwrap_or_default());
@@ -52,21 +62,28 @@ fn position(ticket: &Ticket) -> (String, Option<u32>) {
     let area = [venue, section, row, &ticket.currency, delivery].join("\n");
     match seat_number(ticket) {
         Some((letters, number)) => (format!("{area}\n{letters}"), Some(number)),
-        None => (format!("{area}\n{label}\n{}\n{}\n{}", ticket.user_id, ticket.title, price_minor(ticket)), None),
+        None => {
+            let (seller, title, price) = (&ticket.user_id, &ticket.title, price_minor(ticket));
+            (format!("{area}\n{label}\n{seller}\n{title}\n{price}\n{:?} {:?}", ticket.face_value, ticket.note), None)
+        }
     }
 }
 
 impl Stock {
     pub fn new(tickets: Vec<Ticket>, is_cut: bool) -> Stock {
         let mut placed: Vec<_> = tickets.into_iter().map(|ticket| (position(&ticket), ticket)).collect();
-        placed.sort_by(|(one, _), (other, _)| one.cmp(other));
+        placed.sort_by(|(one, first), (other, second)| {
+            one.cmp(other)
+                .then_with(|| (&first.seat.row, seat_number(first)).cmp(&(&second.seat.row, seat_number(second))))
+        });
         let (mut runs, mut start) = (Vec::new(), 0);
         for run in placed.chunk_by(|((row, number), _), ((next_row, next), _)| {
             row == next_row && number.map(|number| number.saturating_add(1)) == *next
         }) {
-            let (row, number) = &run[0].0;
-            let kind = number.is_none().then(|| xxh3_64(row.as_bytes()));
-            runs.push(Run { tickets: start..start + run.len(), kind });
+            let (((row, number), first), tickets) = (&run[0], start..start + run.len());
+            let listing = (first.split() != Split::Any).then(|| tickets.clone());
+            let kind = (number.is_none() && listing.is_none()).then(|| xxh3_64(row.as_bytes()));
+            runs.push(Run { tickets, kind, listing });
             start += run.len();
         }
         let tickets: Vec<Ticket> = placed.into_iter().map(|(_, ticket)| ticket).collect();
@@ -76,7 +93,11 @@ impl Stock {
         }
         let sections: BTreeSet<&str> = tickets.iter().filter_map(|ticket| ticket.seat.section.as_deref()).collect();
         let sections = sections.into_iter().take(SECTIONS_MAX).map(str::to_string).collect();
-        Stock { tickets, runs, ranked: Default::default(), taken: Mutex::default(), by_seller, sections, is_cut }
+        let has_group =
+            |size: &usize| runs.iter().any(|run| tickets[run.tickets.start].split().allows(*size, run.tickets.len()));
+        let has_rule = runs.iter().any(|run| run.listing.is_some());
+        let sizes = has_rule.then(|| (1..=TOGETHER_MAX).filter(has_group).collect());
+        Stock { tickets, runs, ranked: Default::default(), taken: Mutex::default(), by_seller, sections, sizes, is_cut }
     }
 
     pub fn tickets(&self) -> &[Ticket] {
@@ -91,7 +112,7 @@ impl Stock {
 
     /// Returns whether a seat map can be drawn.
     pub fn has_numbered_seats(&self) -> bool {
-        self.runs.iter().any(|run| run.kind.is_none())
+        self.runs.iter().any(|run| seat_number(&self.tickets[run.tickets.start]).is_some())
     }
 
     /// Returns the number of tickets that a user sells.
@@ -119,7 +140,7 @@ impl Stock {
             }
             if let Some(group) = self.group_in(run, size) {
                 groups.push(group);
-                offered.push(&run.tickets);
+                offered.push(run.listing.as_ref().unwrap_or(&run.tickets));
             }
             if groups.len() == GROUPS_MAX {
                 break;
@@ -139,6 +160,10 @@ impl Stock {
         let all = &self.tickets[run.tickets.clone()];
         let (before, after) = all.split_at(if run.kind.is_some() { rand::random_range(0..all.len()) } else { 0 });
         let taken = self.taken();
+        if let Some(listing) = run.listing.clone() {
+            let free = self.tickets[listing].iter().filter(|ticket| !taken.contains(&ticket.id));
+            all[0].split().allows(size, free.count()).then_some(())?;
+        }
         let free = after.iter().chain(before).filter(|ticket| !taken.contains(&ticket.id));
         let tickets: Vec<Ticket> = free.take(size).cloned().collect();
         (size > 0 && tickets.len() == size).then_some(Group { tickets, kind: run.kind })
@@ -158,7 +183,7 @@ impl Stock {
             }
             for first in start..=end - size {
                 let singles = [first - start, end - first - size].into_iter().filter(|left| *left == 1).count();
-                possible.push((total(first), singles, Run { tickets: first..first + size, kind: None }));
+                possible.push((total(first), singles, Run { tickets: first..first + size, ..run.clone() }));
             }
         }
         possible.sort_by_key(|(total, singles, _)| (*total, *singles));
@@ -210,6 +235,23 @@ mod tests {
         let row = ["1", "2", "3", "4", "5"].map(|seat| ticket("1", Some(seat), 20));
         let groups = shown(row.to_vec(), 3);
         assert_eq!(groups, ["Section 12, row 1, seats 1–3: $60.00"]);
+    }
+
+    #[test]
+    fn a_listing_is_offered_once_and_only_in_its_quantities() {
+        let listed = |split: &str, row: &str, seats: &[&str]| -> Vec<Ticket> {
+            let listing = serde_json::from_value(json!({ "split": split, "ticketIds": [sample::id(row)] })).unwrap();
+            seats.iter().map(|seat| Ticket { listing: Clone::clone(&listing), ..ticket(row, Some(seat), 10) }).collect()
+        };
+        let tickets = [listed("whole", "1", &["7", "5"]), listed("no_single", "2", &["1", "2", "3", "4"])].concat();
+        assert_eq!(shown(tickets.clone(), 1), ["Section 12, row 2, seat 1: $10.00"]);
+        let pairs = ["Section 12, row 1, seats 5, 7: $20.00", "Section 12, row 2, seats 1–2: $20.00"];
+        assert_eq!(shown(tickets.clone(), 2), pairs);
+        let stock = Stock::new(tickets, false);
+        assert_eq!(stock.sizes, Some(vec![1, 2, 4]));
+        assert!(stock.groups(3, |_| true).is_empty());
+        stock.mark_taken("21");
+        assert_eq!([2, 3].map(|size| stock.groups(size, |_| true).len()), [1, 1], "the rule counts the free rest");
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! How pages present the API's responses. Most types are the model's own, which also has their wording.
 
 mod card;
+mod listing;
 pub mod open_payment;
 mod order;
 mod seat;
@@ -10,6 +11,7 @@ mod ticket;
 pub use card::Card;
 pub use holdfast_events::order_number::{order_id, order_number};
 pub use holdfast_model::counts::Counts;
+pub use listing::{Listing, quantities_label};
 pub use order::{Line, Order, Payment, Unchanged};
 pub use seat::{Seat, event_page};
 pub use show::{Category, Closed, NamedPrice, Show, ShowList, Waiting, discount_json, discounted_prices};

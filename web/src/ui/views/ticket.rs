@@ -2,8 +2,10 @@
 
 use holdfast_events::wire::types::TicketStatus;
 use holdfast_language::t;
+use holdfast_ledger::entities::Split;
 use holdfast_model::days::days_label;
 use holdfast_model::display::kind_with_days;
+use holdfast_model::listings::{ListedWith, remarks_label};
 use holdfast_model::tickets::TicketView;
 use holdfast_model::times::VenueTime;
 use serde::Deserialize;
@@ -43,6 +45,13 @@ pub struct Ticket {
     pub reserved_until: Option<Moment>,
     pub reserved_for_seconds: Option<u64>,
     pub line_length: u64,
+    pub note: Option<String>,
+    pub face_value: Option<Amount>,
+    /// Present if it was listed together with others.
+    pub listing: Option<ListedWith>,
+    pub withdrawn_by_operator: bool,
+    /// The operator's reason, if the visitor may read it.
+    pub withdrawal_reason: Option<String>,
 }
 
 impl From<TicketView<'static>> for Ticket {
@@ -68,6 +77,11 @@ impl From<TicketView<'static>> for Ticket {
             reserved_until: view.reserved_until,
             reserved_for_seconds: view.reserved_for_seconds,
             line_length: view.line_length.into(),
+            note: view.note.map(Into::into),
+            face_value: view.face_value,
+            listing: view.listing,
+            withdrawn_by_operator: view.withdrawn_by_operator == Some(true),
+            withdrawal_reason: view.withdrawal_reason.map(Into::into),
         }
     }
 }
@@ -84,6 +98,17 @@ impl Ticket {
 
     pub fn next_price(&self) -> Option<String> {
         self.next_price.as_ref().map(|price| price.shown(&self.currency))
+    }
+
+    /// Returns its note and its face value in one line. Empty without both.
+    pub fn remarks(&self) -> String {
+        let label = |currency| remarks_label(self.note.as_deref(), self.face_value, currency);
+        self.currency.parse().map(label).unwrap_or_default()
+    }
+
+    /// Returns the rule of its listing.
+    pub fn split(&self) -> Split {
+        self.listing.as_ref().map_or(Split::Any, |listing| listing.split.into())
     }
 
     /// `Section 12, row 4, seat 7`; empty if none is given.
@@ -188,6 +213,7 @@ impl Ticket {
             TicketStatus::Locked => t!("page-held-by-a-buyer"),
             TicketStatus::Offered => t!("ticket-kept-next-in-line"),
             TicketStatus::Sold => t!("sold"),
+            TicketStatus::Withdrawn if self.withdrawn_by_operator => t!("listing-withdrawn-by-shop"),
             TicketStatus::Withdrawn if self.refunded => t!("ticket-refunded-off-sale"),
             TicketStatus::Withdrawn => t!("off-sale"),
         }

@@ -1,5 +1,6 @@
 //! The operators' pages.
 
+mod catalogue;
 mod consumers;
 mod operating;
 mod webhooks;

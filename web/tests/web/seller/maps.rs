@@ -57,7 +57,7 @@ async fn best_pair(show: &Show) -> String {
 }
 
 /// Returns a white PNG file with a red band along its top edge.
-fn flyer(width: u32, height: u32) -> Vec<u8> {
+pub fn flyer(width: u32, height: u32) -> Vec<u8> {
     let mut file = Cursor::new(Vec::new());
     let pixel = |_, y: u32| if y < height / 10 { Rgb([255_u8, 0, 0]) } else { Rgb([255; 3]) };
     RgbImage::from_fn(width, height, pixel).write_to(&mut file, ImageFormat::Png).unwrap();

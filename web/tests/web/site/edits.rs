@@ -16,6 +16,7 @@ type Case<'a> = (&'a str, &'a Browser, String, [(&'a str, &'a str); 2]);
 /// The files that call `PUT` or `PATCH` for a form of one value, or for a button.
 const SINGLE_VALUES: &[&str] = &[
     "account/settings.rs",
+    "operator/listings.rs",
     "operator/rooms.rs",
     "operator/sellers.rs",
     "operator/webhooks.rs",
@@ -110,6 +111,7 @@ async fn two_open_forms_keep_each_others_changes() {
         ("sell_bank_account", &seller, "/sell/bank-account".into(), [("iban", "DE02 5001 0517 0137 0750 30"), ("note", "Town Bank")]),
         ("sell_profile", &seller, "/sell/profile".into(), [("taxNumber", "DE123"), ("legalName", "Players Ltd")]),
         ("ticket_form", &seller, format!("/tickets/{ticket}/edit"), [("price", "21.00"), ("row", "7")]),
+        ("listing", &seller, format!("/tickets/{ticket}/listing"), [("note", "Aisle"), ("faceValue", "25.00")]),
         ("order_answers", &buyer, format!("{order}/answers"), [(&meal, "Fish"), (&size, "M")]),
         ("operator_branding", &operator, "/operator/branding".into(), [("colour", "#8a1c3c"), ("name", "Vic")]),
         ("operator_settings", &operator, "/operator/settings".into(), [("termsUrl", "https://a.example/t"), ("privacyUrl", "https://a.example/p")]),

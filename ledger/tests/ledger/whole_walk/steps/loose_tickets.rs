@@ -10,7 +10,7 @@ use super::super::plan::{Sent, Topic, opening, step};
 use super::super::world::{DAY_MS, World};
 use super::refunds::part;
 use super::sale::{jump, order_seats};
-use super::{none, only_if, price};
+use super::{listings, none, only_if, price};
 
 pub const LOOSE_TICKETS: Topic = Topic {
     name: "loose tickets",
@@ -32,6 +32,12 @@ pub const LOOSE_TICKETS: Topic = Topic {
             let (show, row) = w.show(|it| it.organiser.is_none())?;
             Some((w.operator(), PostponeOpenShow { show, starts_ms: row.details.starts_ms + DAY_MS, tagged: none() }))
         }),
+        opening("ListTogether", 2, listings::list),
+        step("PlaceOrder", 4, listings::order),
+        step("ChangeListing Edit", 3, listings::change),
+        step("SetFaceValues", 1, listings::set_face_values),
+        step("BarTickets UnbarTickets", 1, listings::bar),
+        step("MergeShows LiftMerge PutPicture", 2, listings::keep_catalogue),
         step("MarkSent", 3, |w| {
             let (order, row) = w.order(|it| it.open_deliveries().next().is_some())?;
             let seller = w.staff(w.among(row.deliveries())?.seller).filter(|_| !w.one_in(4));
@@ -49,17 +55,17 @@ pub const LOOSE_TICKETS: Topic = Topic {
     ],
 };
 
-fn is_loose(ticket: &Ticket) -> bool {
+pub fn is_loose(ticket: &Ticket) -> bool {
     ticket.allocation.is_none()
 }
 
-fn own_ticket(w: &World, fits: fn(&Ticket) -> bool) -> Option<(Actor, TicketId, Ticket)> {
+pub fn own_ticket(w: &World, fits: fn(&Ticket) -> bool) -> Option<(Actor, TicketId, Ticket)> {
     let (id, row) = w.ticket(|it| is_loose(it) && it.is_in_stock() && fits(it))?;
     Some((w.staff(row.seller)?, id, row))
 }
 
-/// Returns one of a few seats on one of two days. Some tickets have no show, or name that of an organiser.
-fn details(w: &World) -> TicketDetails {
+/// Returns one of a few seats on one of two days, under one of two names. Some tickets have no show, or name that of an organiser.
+pub fn details(w: &World) -> TicketDetails {
     let day = (w.now_ms() / DAY_MS).next_multiple_of(10) + w.any([5, 5, 5, 6]);
     let seat = TicketDetails { row: Some("A".into()), seat: Some((1 + w.below(5)).to_string()), ..none() };
     match (w.below(12), w.show(|it| it.organiser.is_some())) {
@@ -68,6 +74,7 @@ fn details(w: &World) -> TicketDetails {
             let (event_name, venue) = (Some(show.details.name), Some(show.details.venue));
             TicketDetails { event_name, venue, starts_ms: Some(show.details.starts_ms), ..seat }
         }
+        (2..=4, _) => TicketDetails { event_name: Some("The Play".into()), starts_ms: Some(day * DAY_MS), ..seat },
         _ => TicketDetails { event_name: Some("Play".into()), starts_ms: Some(day * DAY_MS), ..seat },
     }
 }
@@ -77,7 +84,9 @@ fn create(w: &World) -> Sent {
         let is_coming = it.details.starts_ms.is_none_or(|starts_ms| starts_ms > w.now_ms());
         is_loose(it) && it.holding == Holding::Free && !it.withdrawn && is_coming
     };
-    only_if(w.count(Table::Tickets, is_on_sale) < 3 && w.count(Table::Tickets, is_loose) < 12)?;
+    let alone =
+        |fits: &dyn Fn(&Ticket) -> bool| w.count(Table::Tickets, |it: &Ticket| it.tagged.group.is_none() && fits(it));
+    only_if(alone(&is_on_sale) < 3 && alone(&is_loose) < 12)?;
     let external_id = w.maybe(format!("stock-{}", w.below(20)));
     let new =
         NewTicket { title: "Seat".into(), price: price(w), currency: w.currency, external_id, details: details(w) };

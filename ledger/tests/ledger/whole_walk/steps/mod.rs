@@ -7,6 +7,7 @@ mod cluster;
 mod discounts;
 mod festivals;
 mod holders;
+mod listings;
 mod loose_tickets;
 mod organisers;
 mod payouts;

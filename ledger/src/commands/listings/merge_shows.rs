@@ -1,0 +1,52 @@
+//! `MergeShows`: gives the tickets of an open show the name, venue and start of another. By an operator. Since version 12
+//! of the cluster.
+//!
+//! - Both shows are open, and neither is cancelled, suspended or has begun. The target is not merged itself, and its
+//!   tickets have not all moved away.
+//! - From the first command on, the old show is not listed, takes no ticket and grants no lock.
+//! - One command moves a batch, as `entry/listings/relocation.rs` describes, and is repeated until it changes nothing.
+//!   Withdrawn tickets and their sellers' gates move too. A ticket stays if the target has its seat.
+//! - `LiftMerge` lets the old show sell again, and moves nothing back. A seller who sends a sold ticket may correct it to
+//!   the show that it has come from, although it otherwise keeps the name of its event.
+//!
+//! Stories: "an operator merges two open shows", "a merge needs two coming open shows", "a batch of a merge parts no
+//! order", "a wrong merge is lifted".
+
+use crate::entities::Show;
+use crate::entry::listings::relocation::Destination;
+use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
+use crate::event::EventType;
+use crate::id::ShowId;
+use crate::outcome::{Refusal, Reply};
+use crate::query::check_merge;
+use crate::storage::store::Write;
+
+pub(crate) fn merge<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId, into: ShowId) -> Decided {
+    caller.operator()?;
+    let (show, target) = (found(entry, id)?, found(entry, into)?);
+    check_merge(entry.state, (id, &show), (into, &target), entry.now_ms())?;
+    let begins = show.tagged.merged_into.is_none();
+    if begins {
+        entry.update_show(id, EventType::ShowUpdated, |show| show.tagged.merged_into = Some(into))?;
+    }
+    let batch = entry.relocate(id, &Destination::Show(into, Box::new(target.details)))?;
+    match batch.refusal {
+        _ if begins || batch.moved > 0 => Ok(Reply::Done),
+        None | Some(Refusal::SeatTaken { .. }) => unchanged(),
+        Some(refusal) => Err(refusal.into()),
+    }
+}
+
+pub(crate) fn lift<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId) -> Decided {
+    caller.operator()?;
+    if found(entry, id)?.tagged.merged_into.is_none() {
+        return unchanged();
+    }
+    // Without tickets, a successor would still lead its visitors to the target.
+    entry.update_show(id, EventType::ShowUpdated, |show| (show.tagged.merged_into, show.successor) = (None, None))?;
+    Ok(Reply::Done)
+}
+
+fn found<S: Write>(entry: &mut Entry<S>, id: ShowId) -> Result<Show, Stop> {
+    Ok(entry.show(id)?.ok_or(Refusal::ShowNotFound)?.clone())
+}

@@ -1,0 +1,176 @@
+//! Moves the tickets of an open show to another start or into another show, a batch at a time.
+//!
+//! Each ticket changes as if its seller had corrected it. Since version 12, the tickets of one order move in one batch,
+//! so that its buyer is told once, and so do the unsold tickets of one listing, so that its rule holds meanwhile.
+
+use crate::entities::{Door, Gate, Holding, ShowDetails, StockClass, Ticket};
+use crate::entry::{Entry, settle};
+use crate::event::News;
+use crate::id::{GateId, OrderId, ShowId, TicketId, UserId};
+use crate::identity::{self, normalised};
+use crate::limits::GATES_PER_DOOR_MAX;
+use crate::outcome::Refusal;
+use crate::storage::keys::{self, ShowTicketKey};
+use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
+use crate::version::Feature;
+
+/// The number of moved tickets and gates at which a batch ends.
+const MOVED_MAX: usize = 32;
+
+pub(crate) enum Destination {
+    /// A later start, in milliseconds since the Unix epoch.
+    Start(u64),
+    Show(ShowId, Box<ShowDetails>),
+}
+
+impl Destination {
+    /// Returns the classes of the tickets that move, and how many of each one batch reads. Sold ones come first,
+    /// because deadlines and payouts depend on them.
+    fn scope(&self) -> (&'static [StockClass], usize) {
+        use StockClass::*;
+        match self {
+            Destination::Start(_) => (&[Sold, Locked, Free], 4 * MOVED_MAX),
+            Destination::Show(..) => (&[Sold, Locked, Free, Withdrawn], 16 * MOVED_MAX),
+        }
+    }
+
+    fn describe(&self, ticket: &mut Ticket) {
+        let target = match self {
+            Destination::Start(starts_ms) => return ticket.details.starts_ms = Some(*starts_ms),
+            Destination::Show(_, target) => target,
+        };
+        let details = &mut ticket.details;
+        if details.event_name.as_deref().map(normalised) == Some(normalised(&ticket.title)) {
+            ticket.title.clone_from(&target.name);
+        }
+        let was_ms = details.starts_ms.unwrap_or(target.starts_ms);
+        details.sale_ends_ms = identity::sale_end_after_move([details.sale_ends_ms; 2], was_ms, target.starts_ms);
+        details.event_name = Some(target.name.clone());
+        details.venue = Some(target.venue.clone()).filter(|venue| !venue.is_empty());
+        details.starts_ms = Some(target.starts_ms);
+        ticket.timing.zone = target.zone.clone().or(ticket.timing.zone.take());
+        if sent_in(ticket).is_some() {
+            ticket.tagged.merged_from = ticket.show;
+        }
+    }
+}
+
+/// The result of one batch.
+#[derive(Default)]
+pub(crate) struct Relocated {
+    /// The number of tickets and gates.
+    pub moved: usize,
+    /// Why the last ticket has stayed, of those that did.
+    pub refusal: Option<Refusal>,
+    deliveries: Vec<(OrderId, UserId)>,
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Moves the next tickets of an open show, and tells the sellers who send them. A ticket stays if its seat is listed
+    /// at the destination.
+    pub fn relocate(&mut self, from: ShowId, to: &Destination) -> Result<Relocated, StoreError> {
+        let mut batch = Relocated::default();
+        for id in self.first_tickets(from, to)? {
+            let Some(ticket) = self.relocate_ticket(id, (from, to), &mut batch)? else { continue };
+            for other in self.moving_with(id, &ticket)? {
+                self.relocate_ticket(other, (from, to), &mut batch)?;
+            }
+            if batch.moved >= MOVED_MAX {
+                break;
+            }
+        }
+        let news = if let Destination::Start(_) = to { News::DeliveryPostponed } else { News::DeliveryMerged };
+        for (order, seller) in std::mem::take(&mut batch.deliveries) {
+            self.notify(seller, news(order))?;
+        }
+        Ok(batch)
+    }
+
+    fn first_tickets(&self, show: ShowId, to: &Destination) -> Result<Vec<TicketId>, StoreError> {
+        let (classes, read_max) = to.scope();
+        let mut tickets = Vec::new();
+        for class in classes {
+            let rows = self.state.keys(Table::TicketsByShow, &keys::show_tickets(show, *class), read_max)?;
+            tickets.extend(rows.iter().filter_map(|key| ShowTicketKey::parse(key)).map(|key| key.ticket));
+        }
+        Ok(tickets)
+    }
+
+    /// Returns the tickets that belong into the batch of this one.
+    fn moving_with(&self, id: TicketId, ticket: &Ticket) -> Result<Vec<TicketId>, StoreError> {
+        let mut others = Vec::new();
+        if !self.has(Feature::Listings) {
+            return Ok(others);
+        }
+        if let Holding::Sold { order } | Holding::Locked { order } = ticket.holding {
+            for line in self.order_required(order)?.lines {
+                others.extend((self.ticket_required(line.ticket)?.holding == ticket.holding).then_some(line.ticket));
+            }
+        }
+        for other in ticket.listed_with(id).into_iter().filter(|_| ticket.is_unsold_loose()) {
+            others.extend(self.ticket_required(other)?.is_unsold_loose().then_some(other));
+        }
+        Ok(others)
+    }
+
+    /// Returns the ticket if it has moved.
+    fn relocate_ticket(
+        &mut self,
+        id: TicketId,
+        (from, to): (ShowId, &Destination),
+        batch: &mut Relocated,
+    ) -> Result<Option<Ticket>, StoreError> {
+        let moves = |it: &Ticket| it.is_in_stock() && it.show == Some(from) && to.scope().0.contains(&it.stock_class());
+        let Some(mut ticket) = self.ticket_seen(id)?.filter(moves) else { return Ok(None) };
+        let mut moved = ticket.clone();
+        to.describe(&mut moved);
+        // A withdrawn ticket has no seat.
+        if !ticket.withdrawn
+            && let Err(obstacle) = settle(self.check_seat(ticket.seller, &moved.details))?
+        {
+            batch.refusal = Some(obstacle);
+            return Ok(None);
+        }
+        if let Destination::Show(into, _) = to {
+            batch.moved += self.move_gates(Door { show: from, seller: ticket.seller }, *into)?;
+        }
+        self.update_listing(id, &mut ticket, |ticket| {
+            to.describe(ticket);
+            if ticket.holding != Holding::Free {
+                ticket.details_version = ticket.version;
+            }
+        })?;
+        let delivery = sent_in(&ticket).map(|order| (order, ticket.seller));
+        batch.deliveries.extend(delivery.filter(|it| !batch.deliveries.contains(it)));
+        batch.moved += 1;
+        Ok(Some(ticket))
+    }
+
+    /// Moves a seller's gates to their door of another show, and returns how many. They stay if that door has no room
+    /// for them, or if either door has admitted somebody, because a gate counts the admissions of one door.
+    fn move_gates(&mut self, from: Door, show: ShowId) -> Result<usize, StoreError> {
+        let to = Door { show, ..from };
+        let (old, new) = (self.state.door_counts(from)?, self.state.door_counts(to)?);
+        if old.gates == 0 || old.admitted + new.admitted > 0 || old.gates + new.gates > GATES_PER_DOOR_MAX {
+            return Ok(0);
+        }
+        for id in self.state.ids_under(Table::GatesByDoor, &from.key(), old.gates as usize)?.into_iter().map(GateId) {
+            let gate: Gate = self.state.row_required(Table::Gates, id.as_bytes())?;
+            self.state.put(Table::Gates, id.as_bytes(), &Gate { door: to, ..gate })?;
+            self.state.unmark(Table::GatesByDoor, &[&from.key()[..], id.as_bytes()].concat())?;
+            self.state.mark(Table::GatesByDoor, &[&to.key()[..], id.as_bytes()].concat())?;
+        }
+        self.change_door(from, |counts| counts.gates = 0)?;
+        self.change_door(to, |counts| counts.gates += old.gates)?;
+        Ok(old.gates as usize)
+    }
+}
+
+/// Returns the order of a sold ticket that its seller sends.
+fn sent_in(ticket: &Ticket) -> Option<OrderId> {
+    match ticket.holding {
+        Holding::Sold { order } if ticket.is_sent_by_seller() => Some(order),
+        _ => None,
+    }
+}

@@ -1,0 +1,54 @@
+//! A loose ticket with those that were listed together with it.
+
+use holdfast_language::t;
+use holdfast_model::listings::ListingView;
+
+use super::Ticket;
+use crate::client::api::{Api, encoded};
+use crate::client::error::PageError;
+use crate::ui::money::Amount;
+
+pub struct Listing {
+    /// The ticket by which it was asked for.
+    pub named: Ticket,
+    pub tickets: Vec<Ticket>,
+    /// The numbers of its available tickets that one order can take.
+    pub quantities: Vec<u32>,
+    /// Like the next two, what its unsold tickets have in common.
+    pub price: Option<Amount>,
+    pub note: Option<String>,
+    pub face_value: Option<Amount>,
+}
+
+impl Listing {
+    pub fn api_path(ticket: &str) -> String {
+        format!("/api/tickets/{}/listing", encoded(ticket))
+    }
+
+    pub async fn read(api: &Api, ticket: &str) -> Result<Listing, PageError> {
+        let view: ListingView<'static> = api.get(Listing::api_path(ticket)).json().await?;
+        let tickets: Vec<Ticket> = view.tickets.into_iter().map(Ticket::from).collect();
+        let named =
+            tickets.iter().find(|it| it.id.eq_ignore_ascii_case(ticket)).ok_or_else(PageError::no_page)?.clone();
+        let ListingView { quantities, price, face_value, .. } = view;
+        Ok(Listing { named, tickets, quantities, price, note: view.note.map(Into::into), face_value })
+    }
+
+    /// Returns the tickets that its rule counts as free.
+    pub fn free(&self) -> Vec<Ticket> {
+        let is_free = |ticket: &&Ticket| ticket.is_on_sale() && ticket.seat.show_id == self.named.seat.show_id;
+        self.tickets.iter().filter(is_free).cloned().collect()
+    }
+}
+
+/// `1, 2 or 4`
+pub fn quantities_label<T: ToString>(quantities: &[T]) -> String {
+    match quantities {
+        [] => String::new(),
+        [only] => only.to_string(),
+        [others @ .., last] => {
+            let others = others.iter().map(T::to_string).collect::<Vec<_>>().join(", ");
+            t!("listing-others-or-last", others, last = last.to_string())
+        }
+    }
+}
