@@ -31,7 +31,7 @@ const OTHER_COMMANDS: &str = "AcceptInvitation AckOutbox AdmitIssue AdmitTicket 
     RemoveOrganiserWebhook RemoveStaff RemoveWebhook ReplaceGate RequestReset RequestTestEmail RequestTickets \
     RequestVerification RequireApprovedSellers ResendOrder ResendTickets ResetPassword ResumeGuest RetireNodeKey \
     RevokeApiKey RevokeGate RevokeServiceKey SetAnswers SetBankAccount SetBootstrapToken SetBranding SetBuyerName \
-    SetDeployment SetGuestEmail SetOrderEmail SetOrganiser SetPaymentMethods SetPolicy SetQuotas SetRoles \
+    SetDeployment SetFaceValues SetGuestEmail SetOrderEmail SetOrganiser SetPaymentMethods SetPolicy SetQuotas SetRoles \
     SetRoomCeiling SetSalesSummary SetSellerPolicy SetShopSettings SetShowPolicy SetTaggedOrganiser SetVisitorQuotas \
     SignIn SignOut SignUp UnbanUser UndoAdmission UnwatchByLink UnwatchTicket UploadScans VerifyEmail WatchTicket";
 

@@ -26,6 +26,7 @@ mod import;
 mod import_seats;
 mod limits;
 mod listening;
+mod listings;
 mod members;
 mod mirror;
 mod namespaces;

@@ -57,7 +57,7 @@ fn optional(row: &Row) -> &'static [&'static str] {
         ("line:offered", _) => &["offer"],
         ("ticket:updated", "price") => &["price-changed"],
         ("user:resale_offered", _) => &["resale-offered"],
-        ("user:notified", _) => &["payout", "delivery"],
+        ("user:notified", _) => &["payout", "delivery", "listing"],
         ("user:staff_invited", _) => &["staff-invited"],
         ("user:reset_requested", _) => &["reset"],
         ("user:verification_requested", _) => &["verification"],
