@@ -75,6 +75,8 @@ pub(crate) struct Fronts {
     pub payout_ms: Option<u64>,
     /// The first time at which an awaited bank transfer is overdue.
     pub pay_by_ms: Option<u64>,
+    /// Whether older rows still wait for the indexes of version 12. Always exact.
+    pub is_filling: bool,
 }
 
 impl<S: Read> State<S> {
@@ -182,6 +184,7 @@ impl<S: Read> State<S> {
             || self.migration_is_due()
             || self.fronts.refunds_upto.is_some()
             || self.fronts.productions_upto.is_some()
+            || self.fronts.is_filling
             || self.meta.shows.jobs_due > 0
             || self.reminder_is_due()
             || self.payouts_are_due()

@@ -368,6 +368,8 @@ features! {
     /// Loose tickets are listed together, and have a note and a face value. Operators withdraw them, give open shows
     /// pictures, and merge those.
     Listings = 12,
+    /// Tills and names are indexed by organiser and discounts by category, and answers and imports are counted.
+    OrganiserIndexes = 12,
 }
 
 impl Feature {

@@ -8,7 +8,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The money that has passed a show's box office. Orders from the shop are not part of it.
+/// The money that has passed a box office in one currency. Orders from the shop are not part of it.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = BoxOfficeTotals)]
 #[serde(rename_all = "camelCase")]

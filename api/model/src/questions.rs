@@ -130,3 +130,15 @@ pub struct GuestAnswer {
     pub label: String,
     pub value: AnswerValue,
 }
+
+/// How often a choice or a tick has one answer.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = AnswerCount)]
+#[serde(rename_all = "camelCase")]
+pub struct AnswerCountView {
+    pub question_id: String,
+    /// The option, which the organiser may have removed since, or `yes` for a tick.
+    pub value: String,
+    /// The number of tickets, or of orders if the question is asked once for each.
+    pub count: u32,
+}

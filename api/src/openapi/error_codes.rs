@@ -101,6 +101,7 @@ const API_CODES: &[(&str, &str)] = &[
     ("sign_in_to_confirm", "The account would receive guest orders, so the caller has to sign in to it first"),
     ("not_caught_up", "The node is lagging; `done` tells whether the request was executed"),
     ("not_found", "There is no such path"),
+    ("not_indexed", "The cluster is below version 12, or still indexes its older data; ask each date instead"),
     ("order_not_complete", "The order is not paid yet"),
     ("order_not_issued", "The order comes from the shop, so only its buyer gets its codes"),
     ("other_day", "The ticket is not for today, and `anyDay` was not sent"),

@@ -64,4 +64,11 @@ impl Till {
         self.taken_minor = self.taken_minor.saturating_add(other.taken_minor);
         self.repaid_minor = self.repaid_minor.saturating_add(other.repaid_minor);
     }
+
+    pub(crate) fn subtract(&mut self, other: &Till) {
+        self.orders = self.orders.saturating_sub(other.orders);
+        self.tickets = self.tickets.saturating_sub(other.tickets);
+        self.taken_minor = self.taken_minor.saturating_sub(other.taken_minor);
+        self.repaid_minor = self.repaid_minor.saturating_sub(other.repaid_minor);
+    }
 }

@@ -11,6 +11,7 @@ pub(crate) mod cluster;
 pub(crate) mod door;
 pub(crate) mod emit;
 pub(crate) mod expected;
+mod fill;
 pub(crate) mod history;
 pub(crate) mod idempotency;
 mod key_scope;
@@ -183,6 +184,8 @@ pub(crate) struct Entry<'a, S> {
     pub is_silent: bool,
     /// The sold orders that have changed, and whose sellers' balances have not followed yet.
     pub touched: BTreeSet<OrderId>,
+    /// The orders whose answers have to be counted again.
+    recounted: BTreeSet<OrderId>,
     /// The ledger time of the entry before this one.
     pub previous_ms: u64,
 }
@@ -203,6 +206,7 @@ impl<'a, S: Write> Entry<'a, S> {
             reader: None,
             is_silent: false,
             touched: BTreeSet::new(),
+            recounted: BTreeSet::new(),
             previous_ms,
         }
     }
@@ -211,6 +215,7 @@ impl<'a, S: Write> Entry<'a, S> {
     /// events.
     pub fn finish(mut self) -> Result<u32, StoreError> {
         self.sweep()?;
+        self.write_answer_counts()?;
         self.write_events()?;
         self.write_shows()?;
         for (id, (user, changed)) in &self.users {

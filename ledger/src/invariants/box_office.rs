@@ -4,17 +4,17 @@
 //! For every issued order, what was taken equals what is kept, plus what was repaid, plus what is still owed. The tills
 //! of a show add up to its issued orders.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Scan;
 use crate::entities::{
-    Answers, CancelReason, ImportFile, ImportKey, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Ticket,
-    Till, User,
+    CancelReason, ImportFile, ImportKey, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Show, Ticket,
+    Till,
 };
 use crate::entry::box_office::buyer_names::name_keys;
 use crate::entry::box_office::external_ids::external_id_key;
-use crate::entry::box_office::tills::till_parts;
-use crate::entry::questions::answer_rows::answer_keys;
+use crate::entry::box_office::imports::import_key;
+use crate::entry::box_office::tills::{organiser_till_key, till_parts};
 use crate::id::{ID_BYTES, OrderId, ShowId, TicketId, UserId};
 use crate::query;
 use crate::storage::keys;
@@ -28,6 +28,8 @@ use crate::validity::Code;
 pub(super) struct TillRecount {
     of_orders: BTreeMap<(ShowId, IssueMethod), Till>,
     stored: BTreeMap<(ShowId, IssueMethod), Till>,
+    /// The rows that `OrganiserTills` should have.
+    of_organisers: BTreeMap<Vec<u8>, Till>,
 }
 
 impl<S: Read> Scan<'_, S> {
@@ -42,6 +44,10 @@ impl<S: Read> Scan<'_, S> {
         if let Some(external_id) = &order.tagged.external_id {
             let ticket: Ticket = self.state.row_required(Table::Tickets, order.lines[0].ticket.as_bytes())?;
             self.index(Table::OrdersByExternalId, &external_id_key(ticket.seller, external_id, id), &())?;
+        }
+        if order.is_imported() && self.state.is_indexed(Table::Orders, id.as_bytes())? {
+            let ticket: Ticket = self.state.row_required(Table::Tickets, order.lines[0].ticket.as_bytes())?;
+            self.index(Table::ImportedOrders, &keys::pair(ticket.seller.0, id.0), &())?;
         }
         for old in order.exchanged() {
             let code = Code { ticket: old.ticket, order: id, issue: old.issue };
@@ -88,12 +94,28 @@ impl<S: Read> Scan<'_, S> {
     pub(super) fn check_box_offices(&mut self) -> Result<(), StoreError> {
         self.each::<String>(Table::BuyerNames, |scan, key, name| scan.check_buyer_name(key, name))?;
         self.each(Table::Answers, Scan::check_answers)?;
+        self.each(Table::CountedAnswers, Scan::check_counted_answers)?;
         self.each(Table::Tills, Scan::count_till)?;
         self.each(Table::ImportedTickets, Scan::check_imported_ticket)?;
         self.each(Table::ImportsByFile, Scan::check_ticket_of_file)?;
-        let TillRecount { of_orders, stored } = std::mem::take(&mut self.tills);
+        let TillRecount { of_orders, stored, of_organisers } = std::mem::take(&mut self.tills);
         self.holds(of_orders == stored, || format!("the tills have {stored:?}, their orders {of_orders:?}"));
-        Ok(())
+        of_organisers.iter().try_for_each(|(key, sum)| self.index(Table::OrganiserTills, key, sum))?;
+        std::mem::take(&mut self.counted).iter().try_for_each(|((table, key), count)| self.index(*table, key, count))
+    }
+
+    /// Returns the organisers under whom a row of names or answers is indexed.
+    pub(super) fn indexed_organisers(
+        &self,
+        source: Table,
+        key: &[u8],
+        shows: &[ShowId],
+    ) -> Result<BTreeSet<UserId>, StoreError> {
+        let mut organisers = BTreeSet::new();
+        for show in if self.state.is_indexed(source, key)? { shows } else { &[] } {
+            organisers.extend(self.state.row_required::<Show>(Table::Shows, show.as_bytes())?.organiser);
+        }
+        Ok(organisers)
     }
 
     fn check_buyer_name(&mut self, key: &[u8], name: &str) -> Result<(), StoreError> {
@@ -102,7 +124,8 @@ impl<S: Read> Scan<'_, S> {
         let order: Order = self.state.row_required(Table::Orders, id.as_bytes())?;
         // An erased buyer can have a name that staff have set below version 10. No query returns it.
         self.holds(order.user == buyer, || format!("user {buyer} has a name in order {id}, and is not its buyer"));
-        name_keys(id, &order, name).iter().try_for_each(|key| self.index(Table::OrdersByName, key, &()))
+        let organisers = self.indexed_organisers(Table::BuyerNames, key, &order.shows)?;
+        name_keys(id, &order, name, &organisers).iter().try_for_each(|key| self.index(Table::OrdersByName, key, &()))
     }
 
     fn check_imported_ticket(&mut self, key: &[u8], &(ticket, id): &(TicketId, OrderId)) -> Result<(), StoreError> {
@@ -121,24 +144,20 @@ impl<S: Read> Scan<'_, S> {
         let imported = key.get(size_of::<ImportFile>()..).unwrap_or_default();
         let is_known = self.state.store().get(Table::ImportedTickets, imported)?.is_some();
         self.holds(is_known, || format!("a file lists the ticket {imported:?}, which was not imported"));
+        if self.state.is_indexed(Table::ImportsByFile, key)? {
+            *self.counted.entry((Table::Imports, import_key(key)?)).or_default() += 1;
+        }
         Ok(())
-    }
-
-    fn check_answers(&mut self, key: &[u8], answers: &Answers) -> Result<(), StoreError> {
-        let giver = UserId(self.id(Table::Answers, key, 0)?);
-        let id = OrderId(self.id(Table::Answers, key, ID_BYTES)?);
-        let user: User = self.state.row_required(Table::Users, giver.as_bytes())?;
-        let has_values = !answers.given.is_empty() && answers.given.iter().all(|answer| !answer.value.is_empty());
-        self.holds(has_values && !user.erased, || {
-            format!("user {giver} is erased, or has empty answers in order {id}")
-        });
-        answer_keys(giver, id, answers).iter().try_for_each(|key| self.index(Table::OrdersByName, key, &()))
     }
 
     fn count_till(&mut self, key: &[u8], till: &Till) -> Result<(), StoreError> {
         let (_, method) = till_parts(key).ok_or_else(|| corrupt(Table::Tills, key, "malformed key"))?;
         let show = ShowId(self.id(Table::Tills, key, 0)?);
         self.tills.stored.entry((show, method)).or_default().add(till);
+        if self.state.is_indexed(Table::Tills, key)? {
+            let key = organiser_till_key(&self.state.row_required(Table::Shows, show.as_bytes())?, key);
+            self.tills.of_organisers.entry(key).or_default().add(till);
+        }
         Ok(())
     }
 }

@@ -2,6 +2,7 @@
 
 use super::Scan;
 use crate::entities::{CodeId, Discount, Holding, Order, Ticket};
+use crate::entry::orders::discount_rows::category_keys;
 use crate::id::{DiscountId, ID_BYTES, OrderId, TicketId, UserId};
 use crate::limits::DISCOUNTS_PER_ORGANISER_MAX;
 use crate::query;
@@ -55,6 +56,11 @@ impl<S: Read> Scan<'_, S> {
         let organiser = UserId(self.id(Table::Discounts, key, 0)?);
         let id = DiscountId(self.id(Table::Discounts, key, ID_BYTES)?);
         self.index(Table::DiscountsByProduction, &keys::discount_by_production(organiser, id, discount), &())?;
+        if self.state.is_indexed(Table::Discounts, key)? {
+            category_keys(organiser, id, discount)
+                .iter()
+                .try_for_each(|key| self.index(Table::DiscountsByCategory, key, &()))?;
+        }
         for (number, code) in (0..).zip(query::discount_codes(self.state, id)?) {
             let code_id = CodeId { discount: id, number };
             self.index(Table::DiscountCodes, &keys::discount_code(code_id), &code)?;

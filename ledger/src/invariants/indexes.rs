@@ -104,4 +104,9 @@ pub(super) const INDEXES: &[Table] = &[
     Table::DiscountsByCode,
     Table::DiscountsByProduction,
     Table::DiscountCodeCounts,
+    Table::DiscountsByCategory,
+    Table::OrganiserTills,
+    Table::ImportedOrders,
+    Table::Imports,
+    Table::AnswerCounts,
 ];

@@ -16,12 +16,13 @@ use crate::entities::PaymentStatus;
 use crate::id::{Id, UserId};
 use crate::state::{Meta, State};
 use crate::storage::forms::Versioned;
-use crate::storage::rows::{corrupt, decode, row_hash};
+use crate::storage::rows::{corrupt, decode, id_in, row_hash};
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 use crate::storage::{codec, keys};
 
 mod after_sale;
+mod answers;
 mod bank_transfers;
 mod bookings;
 mod box_office;
@@ -83,6 +84,7 @@ fn scan<S: Read>(state: &State<S>, mark_sums: Option<BTreeMap<Table, u128>>) -> 
         code_uses: BTreeMap::new(),
         code_counts: BTreeMap::new(),
         tills: box_office::TillRecount::default(),
+        counted: BTreeMap::new(),
     };
     if let Err(error) = scan.run() {
         scan.violation(error.to_string());
@@ -114,6 +116,8 @@ struct Scan<'a, S> {
     code_uses: BTreeMap<(UserId, crate::entities::CodeId), u32>,
     code_counts: BTreeMap<UserId, u32>,
     tills: box_office::TillRecount,
+    /// The counts of imports and answers, by their tables and keys.
+    counted: BTreeMap<(Table, Vec<u8>), u32>,
     balances: payouts::BalanceSums,
     /// The operator's fees, by the keys of their totals.
     fees: BTreeMap<[u8; 4], i64>,
@@ -282,7 +286,7 @@ impl<S: Read> Scan<'_, S> {
     }
 
     fn id(&self, table: Table, key: &[u8], at: usize) -> Result<Id, StoreError> {
-        keys::id_at(key, at).ok_or_else(|| corrupt(table, key, "short key"))
+        id_in(table, key, at)
     }
 
     fn check_meta_and_hash(&mut self) -> Result<(), StoreError> {

@@ -5,6 +5,7 @@ use std::collections::btree_map::Entry;
 
 use super::tickets::ticket_required;
 use crate::entities::{Answer, Answers, Category, Order, QuestionKind, Show};
+use crate::entry::questions::counts::{counted_questions, question_prefix};
 use crate::entry::questions::slots::{Slot, add_slots};
 use crate::id::{OrderId, ShowId, UserId};
 use crate::state::State;
@@ -62,6 +63,31 @@ pub fn answered_slots<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> 
 /// Returns what one user has answered in an order: its buyer, or the holder of one of its tickets.
 pub fn answers_of<S: Read>(state: &State<S>, user: UserId, order: OrderId) -> Result<Answers, StoreError> {
     state.answers(user, order)
+}
+
+/// How many valid tickets or orders have one answer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AnswerCount {
+    pub question: String,
+    pub value: String,
+    pub count: u32,
+}
+
+/// Returns the counts of a show's choices and ticks, without those of 0. They need [`State::is_filled`].
+pub fn answer_counts<S: Read>(state: &State<S>, id: ShowId) -> Result<Vec<AnswerCount>, StoreError> {
+    let mut counts = Vec::new();
+    for question in super::show(state, id)?.iter().filter(|show| !show.is_cancelled()).flat_map(counted_questions) {
+        let prefix = question_prefix(id, question);
+        for key in state.keys(Table::AnswerCounts, &prefix, usize::MAX)? {
+            let value = String::from_utf8_lossy(&key[prefix.len()..]).into();
+            counts.push(AnswerCount {
+                question: question.into(),
+                value,
+                count: state.row_required(Table::AnswerCounts, &key)?,
+            });
+        }
+    }
+    Ok(counts)
 }
 
 /// Returns the name of a sold ticket, and what its holder has answered for it and for its order.

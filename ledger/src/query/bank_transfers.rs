@@ -2,7 +2,7 @@
 
 use super::bookings::{BookingRecord, customer};
 use super::pages::{Cursor, List, Page, id_at_end, step};
-use super::show_orders::NameSearch;
+use super::show_orders::OrderSearch;
 use super::tickets::ticket_required;
 use super::{profile, show};
 use crate::entities::{BankAccount, BankOffer, CustomerLine, Order, Profile, Sale, Ticket, User};
@@ -86,20 +86,18 @@ pub fn open_bank_transfers<S: Read>(
     step(state, &list, after, limit, |key| order_at(state, list.table, key).map(Some))
 }
 
-/// Returns a step of an organiser's bank transfers of any status, the newest first. The words of `search` must fit the
-/// buyer's name or address, or the customer of the payment request.
+/// Returns a step of an organiser's bank transfers of any status, the newest first. The words of their `search` must fit
+/// the buyer's name or address, or the customer of the payment request.
 pub fn bank_transfers<S: Read>(
     state: &State<S>,
-    (organiser, search): (UserId, &str),
+    search: &OrderSearch,
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(OrderId, Order)>, StoreError> {
-    let search = NameSearch::new(search);
-    let list = List { table: Table::BankTransfers, prefix: organiser.as_bytes(), order: Direction::Descending };
-    step(state, &list, after, limit, |key| {
-        let (id, order) = order_at(state, list.table, key)?;
+    search.step(state, Table::BankTransfers, after, limit, |id| {
+        let Some(order) = bank_transfer_of(state, UserId(search.dates.owner()), id)? else { return Ok(None) };
         let names = || Ok(customer(state, id, &order)?.into_iter().map(|line| line.value).collect());
-        Ok(search.fits(state, (id, &order), names)?.then_some((id, order)))
+        Ok(search.names.fits(state, (id, &order), names)?.then_some((id, order)))
     })
 }
 

@@ -1,25 +1,19 @@
-//! Queries about doors: their gates, counts, guest lists and conflicts.
+//! Queries about doors: their gates, counts, guests and conflicts.
 
 use super::answers::ticket_answers;
 use super::pages::{Cursor, List, Page, id_at_end, page, step};
 use super::tickets::ticket_required;
-use super::{accounts, availability, productions, seating, shows, transfers};
+use super::{availability, productions, seating, shows, transfers};
 use crate::entities::{Admission, Answer, Conflict, Door, DoorCounts, Gate, Order, Show, ShowStatus, Ticket, User};
-use crate::entry::box_office::buyer_names::other_spelling;
 use crate::entry::door::admissions::check_gate;
 use crate::entry::door::guest_lists::expected_at;
-use crate::folding::folded;
-use crate::id::{GateId, ID_BYTES, OrderId, TicketId, UserId};
+use crate::id::{GateId, OrderId, TicketId, UserId};
 use crate::outcome::Refusal;
 use crate::state::State;
-use crate::storage::keys;
-use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 use crate::validity::{Code, Void};
 
-/// The number of words of a lookup that count.
-const LOOKUP_WORDS_MAX: usize = 8;
 /// The number of a holder's tickets among which a door looks for their add-ons.
 const HOLDINGS_READ_MAX: usize = 200;
 
@@ -131,75 +125,6 @@ pub fn add_ons_at_door<S: Read>(state: &State<S>, door: Door, holder: UserId) ->
         }
     }
     Ok(add_ons)
-}
-
-/// Returns a step of a door's sold tickets, by holder. Each word of `search` must be a part of the holder's address
-/// or name, regardless of case and accents. A lookup reads each holder's own rows, and tickets only of those who match.
-pub fn guests<S: Read>(
-    state: &State<S>,
-    door: Door,
-    search: &str,
-    after: Option<&Cursor>,
-    limit: usize,
-) -> Result<Page<DoorGuest>, StoreError> {
-    find_guests(state, door, search, comparable, after, limit)
-}
-
-/// Like [`guests`], but only the whole `address` finds a holder by theirs, so that no search reveals a part of one.
-pub fn guests_for_gate<S: Read>(
-    state: &State<S>,
-    door: Door,
-    (search, address): (&str, &str),
-    after: Option<&Cursor>,
-    limit: usize,
-) -> Result<Page<DoorGuest>, StoreError> {
-    let searched = |email: &str| if email.eq_ignore_ascii_case(address) { comparable(search) } else { String::new() };
-    find_guests(state, door, search, searched, after, limit)
-}
-
-/// `searched` returns the text that stands for a holder's address.
-fn find_guests<S: Read>(
-    state: &State<S>,
-    door: Door,
-    search: &str,
-    searched: impl Fn(&str) -> String,
-    after: Option<&Cursor>,
-    limit: usize,
-) -> Result<Page<DoorGuest>, StoreError> {
-    let typed = search.split([' ', ',']).filter(|word| !word.is_empty()).take(LOOKUP_WORDS_MAX);
-    let spellings = |word: &str| [comparable(word), comparable(other_spelling(word).as_deref().unwrap_or(word))];
-    let words: Vec<[String; 2]> = typed.map(spellings).collect();
-    let list = List { table: Table::GuestLists, prefix: &door.key(), order: Direction::Ascending };
-    let has_names = !words.is_empty() && !state.keys(Table::OrdersByName, door.show.as_bytes(), 1)?.is_empty();
-    let fits = |address: &str, name: &str| {
-        words.iter().all(|[word, other]| address.contains(word) || name.contains(word) || name.contains(other))
-    };
-    let (mut last, mut address, mut may_match) = (None, String::new(), true);
-    step(state, &list, after, limit, |key| {
-        let holder = UserId(keys::id_at(key, 2 * ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?);
-        if !words.is_empty() && last.replace(holder) != Some(holder) {
-            address = accounts::personal(state, holder)?.map(|personal| searched(&personal.email)).unwrap_or_default();
-            let mut names = String::new();
-            for order in if has_names { state.named_orders(holder)? } else { Vec::new() } {
-                names.extend(state.shown_name(holder, order)?.as_deref().map(comparable));
-            }
-            for order in if has_names { state.answered_orders(holder)? } else { Vec::new() } {
-                names.extend(state.answers(holder, order)?.names().map(|answer| comparable(&answer.value)));
-            }
-            may_match = fits(&address, &names);
-        }
-        let found = if may_match { guest_at_door(state, door, TicketId(id_at_end(list.table, key)?))? } else { None };
-        let names_of = |guest: &DoorGuest| -> String {
-            [&guest.name, &guest.ticket_name].into_iter().flatten().map(|name| comparable(name) + " ").collect()
-        };
-        Ok(found.filter(|guest| words.is_empty() || fits(&address, &names_of(guest))))
-    })
-}
-
-/// Folds an address or a name. Nearly all are ASCII, and need no normalisation.
-fn comparable(text: &str) -> String {
-    let text = if text.is_ascii() { text.to_ascii_lowercase() } else { folded(text) };
-    text.replace(['\'', '’'], "")
 }
 
 /// Returns the tickets of a door that an order has bought.

@@ -2,6 +2,7 @@
 
 use super::pages::{Cursor, List, Page, page};
 use crate::entities::{Holding, ImportFile, ImportKey, Order, Personal, SectionNames, Ticket};
+use crate::entry::box_office::imports::import_key;
 use crate::id::{CategoryId, OrderId, ShowId, TicketId};
 use crate::identity::{Digest, digest};
 use crate::limits::{PAGE_SCAN_MAX, STEP_SCAN_MAX};
@@ -174,13 +175,17 @@ pub fn tickets_of_file<S: Read>(
     })
 }
 
-/// Returns a step of the files that have tickets of a show. No index lists them by show, so it passes over the files of
+/// Returns a step of the files that have tickets of a show. Until [`State::is_filled`], it passes over the files of
 /// all shows, and reads two keys of each.
 pub fn files_of_show<S: Read>(
     state: &State<S>,
     show: ShowId,
     after: Option<&Cursor>,
 ) -> Result<Page<ImportFile>, StoreError> {
+    if state.is_filled() {
+        let list = List { table: Table::Imports, prefix: show.as_bytes(), order: Direction::Ascending };
+        return page(state, &list, after, STEP_SCAN_MAX, |key| Ok(key.last_chunk().copied().map(ImportFile)));
+    }
     let first = |table, from: &[u8], to: Option<Vec<u8>>| {
         let rows = state.store.range(table, from, to.as_deref(), Direction::Ascending, 1)?;
         Ok::<_, StoreError>(rows.into_iter().next().map(|(key, _)| key))
@@ -211,6 +216,9 @@ pub fn count_of_file<S: Read>(
     after: Option<&Cursor>,
 ) -> Result<(usize, Option<Cursor>), StoreError> {
     let prefix = file.prefix(show);
+    if after.is_none() && state.is_filled() {
+        return Ok((state.row::<u32>(Table::Imports, &import_key(&prefix)?)?.unwrap_or(0) as usize, None));
+    }
     let (from, to) = (after.map_or(prefix.clone(), |last| [last.key(), &[0]].concat()), prefix_end(&prefix));
     let rows = state.store.range(Table::ImportsByFile, &from, to.as_deref(), Direction::Ascending, PAGE_SCAN_MAX)?;
     Ok((rows.len(), rows.last().filter(|_| rows.len() == PAGE_SCAN_MAX).map(|(key, _)| Cursor::at(key))))

@@ -26,12 +26,14 @@ mod edits;
 mod email_search;
 mod emails;
 mod group_seats;
+mod guest_search;
 mod guests;
 mod imported;
 mod links;
 mod listings;
 mod lost_charges;
 mod merges;
+mod name_search;
 mod old_prices;
 mod operators;
 mod orders;
@@ -65,7 +67,7 @@ pub use accounts::{
     user_by_email,
 };
 pub use after_sale::{admission, admitted_days, refund_request, refund_requests_open};
-pub use answers::{AnsweredSlot, TicketQuestions, answered_slots, answers_of};
+pub use answers::{AnswerCount, AnsweredSlot, TicketQuestions, answer_counts, answered_slots, answers_of};
 pub use availability::{
     Availability, DuplicateSeat, add_on_limit, availability, availability_of_categories, duplicate_seats,
     lowest_price_from, room_together, stock_of_seller, ticket_at_seat, tickets_of_show,
@@ -79,19 +81,20 @@ pub use bookings::{
     has_present_customer, issuer, receipt_customer, receipt_record,
 };
 pub(crate) use bookings::{customer_lines, names_its_buyer};
-pub use box_office::{repayments_due, tills};
+pub use box_office::{TillRow, repayments_due, tills};
 pub use branding::{branding, logo};
 pub use contested::{early_refusal, refusal_of_newcomer, refusal_of_ticket};
 pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries, stranded_deliveries};
 pub use discounts::{KnownCode, code_text, discount, discount_codes, discounts, has_discounts, known_code};
 pub use door::{
     DoorGuest, add_ons_at_door, conflicts, door_counts, gate, gate_uploads, gates, gates_of_seller, guest_at_door,
-    guests, guests_for_gate, guests_of_order, show_of_door,
+    guests_of_order, show_of_door,
 };
 pub(crate) use edits::{CachedEntities, merged};
 pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
 pub use group_seats::group_seats;
+pub use guest_search::{GuestSearch, guests};
 pub(crate) use guests::owners_of_order;
 pub use guests::{guests_with_purchases, holders, owners, successor};
 pub use imported::{
@@ -143,13 +146,14 @@ pub use seating::{best_seats, segment_stock, venue_picture};
 pub use services::{earlier_progress, node_key, node_keys, progress, service_key, service_keys, shop_names, webhooks};
 pub use show_jobs::{Stake, show_job, show_jobs, stakes};
 pub use show_orders::{
-    OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_by_words, orders_of_show,
+    Dates, OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_by_words,
+    orders_of_show,
 };
 pub use shows::{
     SellerFilter, ShowFilter, closed, filtered_shows_of_seller, has_section, is_section_word, organiser, picture, show,
     show_words, shows, shows_are_ready, shows_by_section, shows_named, shows_of_seller, shows_running,
 };
-pub use sold_seats::{kept_sold_seats, orders_at_seat};
+pub use sold_seats::{kept_sold_seats, orders_at_seat, orders_at_seat_of_organiser};
 pub use statements::{StatementFilter, StatementLine, statement};
 pub use takings::{
     TakingsRow, takings_by_day, takings_by_hour, takings_by_show, takings_of_seller, takings_of_shop, takings_of_show,

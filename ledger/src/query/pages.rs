@@ -114,6 +114,18 @@ pub(super) fn step<S: Read, T>(
     scan(state, list, (list.prefix, prefix_end(list.prefix).as_deref()), after, limit, STEP_SCAN_MAX, row)
 }
 
+/// Returns a step like [`step`], of the keys with `from <= key < to`.
+pub(super) fn step_between<S: Read, T>(
+    state: &State<S>,
+    list: &List,
+    bounds: (&[u8], Option<&[u8]>),
+    after: Option<&Cursor>,
+    limit: usize,
+    row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
+) -> Result<Page<T>, StoreError> {
+    scan(state, list, bounds, after, limit, STEP_SCAN_MAX, row)
+}
+
 /// Returns a page that passes over at most `keys_max` keys.
 fn scan<S: Read, T>(
     state: &State<S>,
@@ -147,7 +159,7 @@ fn scan<S: Read, T>(
 }
 
 /// Returns the next `limit` keys of `list` beyond `last`. A made-up cursor does not reach outside the list.
-fn keys_beyond<S: Read>(
+pub(super) fn keys_beyond<S: Read>(
     state: &State<S>,
     list: &List,
     (from, to): (&[u8], Option<&[u8]>),

@@ -1,13 +1,15 @@
 //! Queries about the sold seats of an organised show: those that are kept back, and the one that staff have typed.
 
-use super::pages::{Cursor, List, Page, id_at_end, page};
+use super::pages::{Cursor, List, Page, id_at_end, page, step_between};
 use super::tickets::ticket_required;
-use crate::entities::{Holding, SectionNames, Ticket};
-use crate::id::{OrderId, ShowId, TicketId};
+use crate::entities::{Holding, Order, SectionNames, Ticket};
+use crate::id::{OrderId, ShowId, TicketId, UserId};
 use crate::identity::{digest, labels, normalised};
 use crate::limits::LABEL_CHARS_MAX;
+use crate::show_times::CURRENT_MS;
 use crate::state::State;
-use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::keys;
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
 /// Words that people put before a row or a seat.
@@ -89,4 +91,33 @@ pub fn orders_at_seat<S: Read>(state: &State<S>, show: ShowId, typed: &str) -> R
     }
     orders.truncate(ORDERS_MAX);
     Ok(orders)
+}
+
+/// Returns a step of [`orders_at_seat`] on an organiser's dates: the current ones by their start, and then the past ones,
+/// the latest first. `limit` counts the dates. It is empty at once for a text that is no seat.
+pub fn orders_at_seat_of_organiser<S: Read>(
+    state: &State<S>,
+    (organiser, typed): (UserId, &str),
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(OrderId, Order)>, StoreError> {
+    if typed.contains('@') || readings(typed).is_empty() {
+        return Ok(Page { rows: Vec::new(), next: None });
+    }
+    let (prefix, end) = (&organiser.as_bytes()[..], prefix_end(organiser.as_bytes()));
+    let today = keys::show_of_seller(organiser, state.meta().now_ms.saturating_sub(CURRENT_MS), ShowId::default());
+    let is_past = after.is_some_and(|after| *after.key() <= today[..]);
+    let (order, bounds) = match is_past {
+        true => (Direction::Descending, (prefix, Some(&today[..]))),
+        false => (Direction::Ascending, (&today[..], end.as_deref())),
+    };
+    let list = List { table: Table::ShowsBySeller, prefix, order };
+    let Page { rows, next } = step_between(state, &list, bounds, after, limit, |key| {
+        let mut orders = Vec::new();
+        for id in orders_at_seat(state, ShowId(id_at_end(list.table, key)?), typed)? {
+            orders.extend(super::order_of_show(state, organiser, id)?.map(|order| (id, order)));
+        }
+        Ok(Some(orders).filter(|orders| !orders.is_empty()))
+    })?;
+    Ok(Page { rows: rows.concat(), next: next.or_else(|| (!is_past).then(|| Cursor::at(&today))) })
 }

@@ -128,7 +128,7 @@ of_one_form!(Organiser, Picture, Sale, SaleRefund, Segment, Stock, WaitingParty)
 of_one_form!(crate::entities::SectionNames, crate::entities::VenuePicture);
 of_one_form!(crate::entities::Resale, crate::entities::Transfer);
 of_one_form!(crate::entities::SalesSummary, crate::entities::SummaryChoice);
-of_one_form!(u32, u64, i64, Vec<u8>);
+of_one_form!(u32, u64, i64, Vec<u8>, std::collections::BTreeMap<Vec<u8>, u32>);
 
 of_one_form!(crate::entities::Membership);
 of_one_form!(crate::entities::OrganiserEmails, crate::entities::Sellers, crate::entities::TestEmail);

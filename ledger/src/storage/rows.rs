@@ -47,6 +47,11 @@ pub(crate) fn corrupt(table: Table, key: &[u8], what: impl std::fmt::Display) ->
     StoreError(format!("row {key} of {table:?}: {what}"))
 }
 
+/// Returns the id at `at` in a stored key.
+pub(crate) fn id_in(table: Table, key: &[u8], at: usize) -> Result<Id, StoreError> {
+    crate::storage::keys::id_at(key, at).ok_or_else(|| corrupt(table, key, "short key"))
+}
+
 pub(crate) fn decode<T: Versioned>(table: Table, key: &[u8], row: &[u8]) -> Result<T, StoreError> {
     T::read(row).map_err(|error| corrupt(table, key, error))
 }
@@ -145,6 +150,18 @@ impl<S: Write> State<S> {
             _ => {}
         }
         Ok(was)
+    }
+
+    /// Changes a count, whose row exists while it is above 0.
+    pub(crate) fn add_to_count(&mut self, table: Table, key: &[u8], step: i32) -> Result<(), StoreError> {
+        if step == 0 {
+            return Ok(());
+        }
+        let count = self.row::<u32>(table, key)?.unwrap_or(0).checked_add_signed(step);
+        match count.ok_or_else(|| corrupt(table, key, "count out of range"))? {
+            0 => self.remove(table, key),
+            count => self.put(table, key, &count),
+        }
     }
 
     /// Writes or deletes the bytes of a row. The caller keeps the state hash in step.

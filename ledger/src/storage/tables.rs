@@ -317,7 +317,8 @@ tables! {
     OrdersByShow = 210,
     /// user, order → the name of the order's buyer. Erased with `Personal`.
     BuyerNames = 211,
-    /// show, folded word of the buyer's name, 0, order → `()`. Erased with `Personal`.
+    /// show, folded word of the buyer's name, 0, order → `()`, and show, word of an answer, 1, user, order → `()`. Since
+    /// version 12, also with the show's organiser in its place. Erased with `Personal`.
     OrdersByName = 212,
     /// show, quarter of an hour, member of staff, method → [`Till`](crate::entities::Till).
     Tills = 213,
@@ -420,6 +421,21 @@ tables! {
     BankTransfersOpen = 182,
     /// time to pay, order → `()`, for awaited ones until their reminder.
     BankTransfersByTime = 183,
+    /// `()` → the cursor of `entry/fill.rs`, while it fills the next six tables. Since version 12 of the cluster, like
+    /// them.
+    Fill = 152,
+    /// organiser, quarter of an hour, member of staff, method, currency → the sum of their shows' `Tills`.
+    OrganiserTills = 153,
+    /// organiser, order → `()`, for imported orders, which have no `Sales`.
+    ImportedOrders = 154,
+    /// show, [`ImportFile`](crate::entities::ImportFile) → the number of its rows in `ImportsByFile`.
+    Imports = 155,
+    /// organiser, production, normalised name of a category, 0, discount → `()`.
+    DiscountsByCategory = 156,
+    /// show, question, 0, value → the number of valid tickets or orders with this answer.
+    AnswerCounts = 157,
+    /// order → its part of `AnswerCounts`. Erased with `Answers`.
+    CountedAnswers = 158,
 }
 
 #[cfg(test)]

@@ -24,6 +24,7 @@ impl<S: Read> State<S> {
         self.read_pay_by_front()?;
         self.read_production_migration()?;
         self.read_refund_migration()?;
+        self.read_fill_front()?;
         self.read_emails_front()?;
         self.read_outbox_front()
     }
@@ -87,6 +88,7 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_migration(max)?;
         self.sweep_production_migration(max)?;
         self.sweep_refund_migration(max)?;
+        self.sweep_fill(max)?;
         self.sweep_reminders(max)?;
         self.sweep_jobs(max)?;
         self.sweep_bank_transfers(max)?;

@@ -47,6 +47,14 @@ pub struct PageError {
     members: Map<String, Value>,
 }
 
+/// Returns `None` if a route still waits for the ledger to index its older data.
+pub fn if_indexed<T>(result: Result<T, PageError>) -> Result<Option<T>, PageError> {
+    match result {
+        Err(error) if error.code() == "not_indexed" => Ok(None),
+        result => result.map(Some),
+    }
+}
+
 impl PageError {
     /// Parses the error in the body of a failed response.
     pub fn read(status: StatusCode, retry_after_s: Option<u64>, body: &[u8]) -> PageError {

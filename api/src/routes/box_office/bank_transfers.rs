@@ -27,7 +27,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::declared::Need;
 use crate::extract::holder::Holder;
 use crate::extract::no_body::OptionalBody;
-use crate::extract::paging::LongListing;
+use crate::extract::paging::{LongListing, PAGES_MAX};
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Caller;
 use crate::extract::{
@@ -230,9 +230,11 @@ pub async fn bank_transfers(
     let exact = |state: &Ledger| for_staff(state, Page { rows: named(state, organiser, typed)?, next: None });
     let mut seen = listing.read_first(&app, exact).await?;
     if seen.value.rows.is_empty() {
+        let mut search = query::OrderSearch::new(organiser, typed);
+        app.read_in_steps(PAGES_MAX, &mut |state: &Ledger| search.prepare(state)).await?;
         let find = |state: &Ledger, after: Option<&Cursor>, limit: usize| match only_open {
             true => for_staff(state, query::open_bank_transfers(state, organiser, after, limit)?),
-            false => for_staff(state, query::bank_transfers(state, (organiser, typed), after, limit)?),
+            false => for_staff(state, query::bank_transfers(state, &search, after, limit)?),
         };
         seen = listing.search_long(&app, find).await?;
     }

@@ -1,6 +1,8 @@
 //! The box office of an organised show: issuing tickets, its totals, and the show's orders. For the organiser's staff.
 
 mod actions;
+mod all_dates;
+mod answer_counts;
 mod bank_transfers;
 mod buyer_name;
 mod exchange;
@@ -57,8 +59,15 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(group_seats::group_seats), Need::Sell, Load::Exempt)
         .errors(&["category_not_found no_adjacent_seats"])
         .route(routes!(totals::box_office_totals), Need::Sell, Load::Exempt)
+        .route(routes!(totals::totals_of_all_dates), Need::Sell, Load::Exempt)
+        .errors(&["not_indexed"])
         .route(routes!(orders::show_orders), Need::Sell, Load::Exempt)
         .long_pages()
+        .route(routes!(all_dates::orders_of_all_dates), Need::Sell, Load::Exempt)
+        .long_pages()
+        .errors(&["not_indexed"])
+        .route(routes!(answer_counts::answer_counts), Need::Sell, Load::Exempt)
+        .errors(&["not_indexed"])
         .route(routes!(orders::show_order), Need::Sell, Load::Exempt)
         .route(routes!(orders::issued_tickets), Need::Sell, Load::Exempt)
         .errors(&["order_not_issued"])

@@ -61,6 +61,13 @@ async fn read_permitted(
     seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))
 }
 
+/// Checks that the indexes and counts of version 12 cover all older data.
+pub async fn check_indexed(app: &App) -> Result<(), ApiError> {
+    let seen = app.read(Consistency::Stale, |state| Ok(state.is_filled())).await?;
+    let message = "This needs cluster version 12, and its indexes to be complete; ask each date instead";
+    seen.value.ok_or_else(|| ApiError::conflict("not_indexed", message).log_index(seen.index))
+}
+
 /// A member of staff who reads the orders of a show.
 #[derive(Clone, Copy)]
 pub struct Reader {

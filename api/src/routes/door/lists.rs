@@ -10,7 +10,7 @@ use holdfast_ledger::entities::Show;
 use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::EMAIL_BYTES_MAX;
-use holdfast_ledger::query::{self, Cursor, DoorGuest, Page};
+use holdfast_ledger::query::{self, Cursor, DoorGuest, GuestSearch, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
 use holdfast_model::days::DayView;
@@ -148,8 +148,9 @@ pub async fn door_list(
     LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     let staff = credentials.check(&app, &id).await?;
+    let all = GuestSearch::new(staff.door, "");
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let Page { rows, next } = query::guests(state, staff.door, "", after, limit)?;
+        let Page { rows, next } = query::guests(state, &all, after, limit)?;
         let valid = rows.into_iter().filter(|guest| guest.void.is_none() && staff.takes(&guest.ticket));
         let mut tickets = DoorTickets::new(state);
         Ok(Page { rows: valid.map(|guest| tickets.of_guest(guest)).collect::<Result<Vec<_>, _>>()?, next })
@@ -161,6 +162,7 @@ pub async fn door_list(
 #[into_params(parameter_in = Query)]
 pub struct GuestsQuery {
     /// An order's number or external id, a seat such as `C12`, or parts of the holder's name and email address.
+    /// A part within a word of a name is only sure to be found if no holder's word begins so, and no address has it.
     /// A gate must send at least 3 characters, and finds an address only by the whole of it.
     q: Option<String>,
     /// Lists the add-ons, and no other tickets.
@@ -289,11 +291,15 @@ pub async fn guests(
     }
     // An address is stored with its domain in Punycode.
     let address = holdfast_intake::email::read(search).unwrap_or_else(|_| search.to_string());
+    let mut lookup = match staff.gate {
+        Some(_) => GuestSearch::of_gate(door, search, &address),
+        None => GuestSearch::new(door, search),
+    };
+    if !search.is_empty() {
+        app.read_in_steps(PAGES_MAX, &mut |state: &Ledger| lookup.prepare(state)).await?;
+    }
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let Page { rows, next } = match staff.gate {
-            Some(_) => query::guests_for_gate(state, door, (search, &address), after, limit)?,
-            None => query::guests(state, door, search, after, limit)?,
-        };
+        let Page { rows, next } = query::guests(state, &lookup, after, limit)?;
         Ok(Page { rows: guest_views(state, &staff, add_ons, rows)?, next })
     };
     if staff.gate.is_some() && listing.after.is_some() {

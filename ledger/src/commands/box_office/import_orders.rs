@@ -251,6 +251,7 @@ fn issue<S: Write>(
     if let Some(external_id) = &order.external_id {
         entry.index_external_id((organiser, id), None, external_id)?;
     }
+    entry.list_imported(organiser, id)?;
     entry.set_buyer_name(buyer, id, &order.name)?;
     for (ticket, imported) in &places {
         entry.state.insert(Table::ImportedTickets, &imported.key.bytes(show), &(*ticket, id))?;
@@ -258,7 +259,7 @@ fn issue<S: Write>(
             entry.state.insert(Table::Barcodes, &keys::pair(ticket.0, id.0), &digest)?;
         }
         if let Some(file) = file {
-            entry.state.mark(Table::ImportsByFile, &file.bytes(show, imported.key))?;
+            entry.list_in_file((show, file), imported.key, true)?;
         }
     }
     let locked = entry.order_required(id)?;

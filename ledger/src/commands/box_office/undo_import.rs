@@ -66,7 +66,7 @@ fn forget<S: Write>(
     file: ImportFile,
     ticket: &FileTicket,
 ) -> Result<(), StoreError> {
-    entry.state.unmark(Table::ImportsByFile, &file.bytes(show, ticket.key))?;
+    entry.list_in_file((show, file), ticket.key, false)?;
     entry.state.remove(Table::ImportedTickets, &ticket.key.bytes(show))?;
     let Some(digest) = query::barcode_of(entry.state, ticket.code)? else { return Ok(()) };
     let barcode = ImportKey::Barcode(Secret(digest));

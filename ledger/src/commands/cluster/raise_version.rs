@@ -5,6 +5,7 @@
 //! accents and widths. With version 6 the sweep brings tickets into shows: see `entry/shows/migration.rs`.
 //! With version 7 it turns sums and flags into refunds: see `entry/refunds/migration.rs`.
 //! With version 9 it adds up the operator's fees, and indexes sellers' accounts: see `entry/payouts/migration.rs`.
+//! With version 12 it fills new indexes and counts: see `entry/fill.rs`.
 //!
 //! Stories: "the version is raised once and audited", "a ticket is found without its accents".
 
@@ -40,6 +41,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     let is_new = meta.users == 0 && !Feature::Quotas.enabled(meta.version);
     let gets_refunds = Feature::RefundRecords.enabled(to) && !Feature::RefundRecords.enabled(meta.version);
     let gets_guards = Feature::GuardedBalances.enabled(to) && !Feature::GuardedBalances.enabled(meta.version);
+    let gets_indexes = Feature::OrganiserIndexes.enabled(to) && !Feature::OrganiserIndexes.enabled(meta.version);
     meta.version = to;
     // The version decides whether deadlines run during a pause.
     entry.state.read_payout_front()?;
@@ -51,6 +53,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     }
     if gets_productions {
         entry.begin_production_migration()?;
+    }
+    if gets_indexes {
+        entry.begin_fill()?;
     }
     if is_new && Feature::ShopIds.enabled(to) {
         let mut deployment = entry.state.deployment()?;

@@ -16,9 +16,7 @@ use crate::entry::{Caller, Decided, Entry};
 use crate::id::DiscountId;
 use crate::outcome::{DiscountRefusal, Refusal, Reply};
 use crate::query;
-use crate::storage::keys;
 use crate::storage::store::Write;
-use crate::storage::tables::Table;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -60,8 +58,6 @@ pub(crate) fn run<S: Write>(
         }
         None => {}
     }
-    entry.state.unmark(Table::DiscountsByProduction, &keys::discount_by_production(organiser, id, &old))?;
-    entry.state.mark(Table::DiscountsByProduction, &keys::discount_by_production(organiser, id, &new))?;
-    entry.state.put(Table::Discounts, &keys::pair(organiser.0, id.0), &new)?;
+    entry.put_discount((organiser, id), Some(&old), &new)?;
     Ok(Reply::Discount { organiser, discount: id })
 }

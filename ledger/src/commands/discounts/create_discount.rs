@@ -14,9 +14,7 @@ use crate::limits::{CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX, DISCOUNT_N
 use crate::money::PRICE_MINOR_MAX;
 use crate::outcome::{DiscountRefusal, Field, Refusal, Reply};
 use crate::secret::Secret;
-use crate::storage::keys;
 use crate::storage::store::Write;
-use crate::storage::tables::Table;
 use crate::validate::is_name;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, discount: &Discount, codes: &[Secret]) -> Decided {
@@ -31,8 +29,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, discount: &Di
     let codes = NewCodes::check(entry, organiser, None, codes)?;
 
     let id = DiscountId(entry.mint());
-    entry.state.insert(Table::Discounts, &keys::pair(organiser.0, id.0), discount)?;
-    entry.state.mark(Table::DiscountsByProduction, &keys::discount_by_production(organiser, id, discount))?;
+    entry.put_discount((organiser, id), None, discount)?;
     codes.write(entry, organiser, id)?;
     Ok(Reply::Discount { organiser, discount: id })
 }

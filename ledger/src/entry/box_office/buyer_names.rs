@@ -8,12 +8,13 @@ use std::collections::BTreeSet;
 use crate::entities::{Order, OrderStatus, User};
 use crate::entry::Entry;
 use crate::folding::folded;
-use crate::id::{OrderId, ShowId, UserId};
+use crate::id::{ID_BYTES, Id, OrderId, ShowId, UserId};
 use crate::limits::{BUYER_NAME_CHARS_MAX, NAMED_ORDERS_PER_USER_MAX, WORD_BYTES_MAX, WORDS_PER_NAME_MAX};
 use crate::outcome::{Field, Refusal};
 use crate::show_times::USUAL_LENGTH_MS;
 use crate::state::State;
 use crate::storage::keys;
+use crate::storage::rows::id_in;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::unicode;
@@ -43,16 +44,17 @@ pub(crate) fn other_spelling(word: &str) -> Option<String> {
     [Some(expanded), (word.len() > 4).then_some(contracted)].into_iter().flatten().find(|other| *other != word)
 }
 
-/// Returns the beginning of the keys of a show's names with a word that begins so.
-pub(crate) fn word_prefix(show: ShowId, word: &[u8]) -> Vec<u8> {
-    [&show.as_bytes()[..], word].concat()
+/// Returns the beginning of the keys of a show's or an organiser's names with a word that begins so.
+pub(crate) fn word_prefix(owner: Id, word: &[u8]) -> Vec<u8> {
+    [&owner.as_bytes()[..], word].concat()
 }
 
-/// Returns the keys of `OrdersByName` for an order with this name.
-pub(crate) fn name_keys(id: OrderId, order: &Order, name: &str) -> Vec<Vec<u8>> {
+/// Returns the keys of `OrdersByName` for an order with this name, under its shows and under `organisers`.
+pub(crate) fn name_keys(id: OrderId, order: &Order, name: &str, organisers: &BTreeSet<UserId>) -> Vec<Vec<u8>> {
     let words = name_words(name);
-    let key = |show: ShowId, word: &[u8]| [&word_prefix(show, word)[..], &[0], id.as_bytes()].concat();
-    order.shows.iter().flat_map(|show| words.iter().map(move |word| key(*show, word))).collect()
+    let key = |owner: Id, word: &[u8]| [&word_prefix(owner, word)[..], &[0], id.as_bytes()].concat();
+    let owners = order.shows.iter().map(|show| show.0).chain(organisers.iter().map(|user| user.0));
+    owners.flat_map(|owner| words.iter().map(move |word| key(owner, word))).collect()
 }
 
 impl<S: Read> State<S> {
@@ -90,10 +92,41 @@ impl<S: Write> Entry<'_, S> {
         if let Some(old) = self.order_to_forget(Table::BuyerNames, user)? {
             self.remove_buyer_name(user, old)?;
         }
-        for key in name_keys(id, &self.order_required(id)?, name) {
-            self.state.set_mark(Table::OrdersByName, &key, true)?;
-        }
+        self.index_buyer_name(user, id, name, true)?;
         self.state.insert(Table::BuyerNames, &keys::pair(user.0, id.0), &name.to_string())
+    }
+
+    fn index_buyer_name(&mut self, user: UserId, id: OrderId, name: &str, is_set: bool) -> Result<(), StoreError> {
+        let order = self.order_required(id)?;
+        let organisers = self.indexed_organisers(Table::BuyerNames, &keys::pair(user.0, id.0), &order.shows)?;
+        self.set_words(&name_keys(id, &order, name, &organisers), is_set).map(drop)
+    }
+
+    pub(in crate::entry) fn fill_buyer_name(&mut self, key: &[u8], name: &str) -> Result<usize, StoreError> {
+        let id = OrderId(id_in(Table::BuyerNames, key, ID_BYTES)?);
+        let order = self.order_required(id)?;
+        let organisers = self.organisers_of(&order.shows)?;
+        self.set_words(&name_keys(id, &order, name, &organisers), true)
+    }
+
+    /// Writes or deletes rows of `OrdersByName`, and returns their number.
+    pub(in crate::entry) fn set_words(&mut self, keys: &[Vec<u8>], is_set: bool) -> Result<usize, StoreError> {
+        keys.iter().try_for_each(|key| self.state.set_mark(Table::OrdersByName, key, is_set).map(drop))?;
+        Ok(keys.len())
+    }
+
+    pub(in crate::entry) fn organisers_of(&mut self, shows: &[ShowId]) -> Result<BTreeSet<UserId>, StoreError> {
+        shows.iter().filter_map(|show| self.show_required(*show).map(|show| show.organiser).transpose()).collect()
+    }
+
+    /// Returns the organisers under whom a row of names or answers is indexed.
+    pub(in crate::entry) fn indexed_organisers(
+        &mut self,
+        source: Table,
+        key: &[u8],
+        shows: &[ShowId],
+    ) -> Result<BTreeSet<UserId>, StoreError> {
+        if self.state.is_indexed(source, key)? { self.organisers_of(shows) } else { Ok(BTreeSet::new()) }
     }
 
     /// Returns the order that makes room if a user has too many rows in a table of names or answers: the oldest one. Since
@@ -123,9 +156,7 @@ impl<S: Write> Entry<'_, S> {
     /// Removes the name that a user has in an order, and returns it.
     pub(super) fn remove_buyer_name(&mut self, user: UserId, id: OrderId) -> Result<Option<String>, StoreError> {
         let Some(name) = self.state.buyer_name(user, id)? else { return Ok(None) };
-        for key in name_keys(id, &self.order_required(id)?, &name) {
-            self.state.set_mark(Table::OrdersByName, &key, false)?;
-        }
+        self.index_buyer_name(user, id, &name, false)?;
         self.state.remove(Table::BuyerNames, &keys::pair(user.0, id.0))?;
         Ok(Some(name))
     }

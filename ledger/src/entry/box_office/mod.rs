@@ -4,6 +4,7 @@ mod approval;
 pub(crate) mod buyer_names;
 mod exchanges;
 pub(crate) mod external_ids;
+pub(crate) mod imports;
 mod relisting;
 pub(crate) mod tills;
 

@@ -3,29 +3,35 @@
 //! The refunds of an issued order are in its book like any others, so they never exceed its price. But none is ever
 //! requested from the provider. Each stays owed until staff record that they have repaid it.
 
-use crate::entities::{IssueMethod, Order, OrderRefund, RefundChannel, RefundReason, RefundStatus, Till};
+use crate::entities::{IssueMethod, Order, OrderRefund, RefundChannel, RefundReason, RefundStatus, Show, Till};
 use crate::entry::Entry;
-use crate::id::{ID_BYTES, OrderId, RefundId, ShowId, UserId};
+use crate::id::{ID_BYTES, Id, OrderId, RefundId, ShowId, UserId};
 use crate::limits::TILL_SPAN_MS;
 use crate::planted::{Bug, at_work};
 use crate::refund_book::RefundBook;
 use crate::storage::keys;
+use crate::storage::rows::id_in;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
 
-/// Returns the beginning of the keys of a show's tills in the span that contains `time_ms`.
-pub(crate) fn till_prefix(show: ShowId, time_ms: u64) -> Vec<u8> {
-    [&show.as_bytes()[..], &(time_ms - time_ms % TILL_SPAN_MS).to_be_bytes()].concat()
+/// Returns the beginning of the keys of a show's or an organiser's tills in the span that contains `time_ms`.
+pub(crate) fn till_prefix(owner: Id, time_ms: u64) -> Vec<u8> {
+    [&owner.as_bytes()[..], &(time_ms - time_ms % TILL_SPAN_MS).to_be_bytes()].concat()
 }
 
 fn till_key(show: ShowId, time_ms: u64, staff: UserId, method: IssueMethod) -> Vec<u8> {
-    [&till_prefix(show, time_ms)[..], staff.as_bytes(), &[method as u8]].concat()
+    [&till_prefix(show.0, time_ms)[..], staff.as_bytes(), &[method as u8]].concat()
 }
 
-/// Returns the member of staff and the method in the key of a till.
+/// Returns the key of `OrganiserTills` that includes the till of `show` at `key`.
+pub(crate) fn organiser_till_key(show: &Show, key: &[u8]) -> Vec<u8> {
+    [&show.organiser.unwrap_or_default().as_bytes()[..], &key[ID_BYTES..], show.currency.code().as_bytes()].concat()
+}
+
+/// Returns the member of staff and the method in the key of a show's or an organiser's till.
 pub(crate) fn till_parts(key: &[u8]) -> Option<(UserId, IssueMethod)> {
-    Some((UserId(keys::id_at(key, ID_BYTES + 8)?), *IssueMethod::ALL.get(usize::from(*key.last()?))?))
+    Some((UserId(keys::id_at(key, ID_BYTES + 8)?), *IssueMethod::ALL.get(usize::from(*key.get(2 * ID_BYTES + 8)?))?))
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -33,9 +39,29 @@ impl<S: Write> Entry<'_, S> {
     pub fn count_in_till(&mut self, order: &Order, staff: UserId, more: Till) -> Result<(), StoreError> {
         let (Some(issued), Some(show)) = (order.issued, order.till_show()) else { return Ok(()) };
         let key = till_key(show, self.now_ms(), staff, issued.method);
-        let mut till: Till = self.state.row(Table::Tills, &key)?.unwrap_or_default();
+        let before: Till = self.state.row(Table::Tills, &key)?.unwrap_or_default();
+        let mut till = before;
         till.add(&more);
-        self.state.put(Table::Tills, &key, &till)
+        self.put_till(&key, &before, &till)
+    }
+
+    fn put_till(&mut self, key: &[u8], before: &Till, after: &Till) -> Result<(), StoreError> {
+        if self.state.is_indexed(Table::Tills, key)? {
+            self.change_organiser_till(key, before, after)?;
+        }
+        self.state.put(Table::Tills, key, after)
+    }
+
+    pub(in crate::entry) fn fill_till(&mut self, key: &[u8], till: &Till) -> Result<(), StoreError> {
+        self.change_organiser_till(key, &Till::default(), till)
+    }
+
+    fn change_organiser_till(&mut self, key: &[u8], before: &Till, after: &Till) -> Result<(), StoreError> {
+        let key = organiser_till_key(self.show_required(ShowId(id_in(Table::Tills, key, 0)?))?, key);
+        let mut sum: Till = self.state.row(Table::OrganiserTills, &key)?.unwrap_or_default();
+        sum.subtract(before);
+        sum.add(after);
+        self.state.put(Table::OrganiserTills, &key, &sum)
     }
 
     /// Takes money that never arrived out of the till in which its order was issued.
@@ -43,13 +69,14 @@ impl<S: Write> Entry<'_, S> {
         let mut order = self.order_required(id)?;
         let (Some(issued), Some(show)) = (order.issued, order.till_show()) else { return Ok(()) };
         let key = till_key(show, order.issued_ms(), issued.staff, issued.method);
-        let mut till: Till = self.state.row_required(Table::Tills, &key)?;
+        let before: Till = self.state.row_required(Table::Tills, &key)?;
+        let mut till = before;
         till.taken_minor -= amount_minor;
         if self.has(Feature::UnpaidTills) && order.tagged.left_till.replace(()).is_none() {
             (till.orders, till.tickets) = (till.orders - 1, till.tickets - order.lines.len() as u64);
             self.state.put(Table::Orders, id.as_bytes(), &order)?;
         }
-        self.state.put(Table::Tills, &key, &till)
+        self.put_till(&key, &before, &till)
     }
 
     /// Leaves the owed refunds of an issued order to its box office, and lists the order while it has any.

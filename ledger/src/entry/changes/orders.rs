@@ -108,6 +108,7 @@ impl<S: Write> Entry<'_, S> {
         if payer != order.user {
             self.state.put(Table::Orders, id.as_bytes(), order)?;
             self.follow_payer(id, order, payer)?;
+            self.recount(id, order);
             if was.holds_tickets() {
                 self.remove_lock(id, &Order { user: payer, ..order.clone() })?;
                 self.add_lock(id, order)?;

@@ -95,11 +95,11 @@ impl<S: Write> Entry<'_, S> {
         let footprint = Footprint::of(id, ticket);
         let custody = CustodyRows::of(id, ticket);
         let was_kept = kept_sold_key(id, ticket);
-        let was_free = ticket.holding == Holding::Free;
+        let holding = ticket.holding;
         let previous = ticket.version;
         ticket.version = self.next_version(id.0, previous);
         change(ticket);
-        if was_free && ticket.holding != Holding::Free {
+        if holding == Holding::Free && ticket.holding != Holding::Free {
             self.mark_days(ticket)?;
         }
         if !matches!(ticket.holding, Holding::Locked { .. }) {
@@ -116,6 +116,7 @@ impl<S: Write> Entry<'_, S> {
             self.follow_section(section_of(ticket).filter(|_| !was_withdrawn), indexed_section(ticket))?;
         }
         self.follow_guest(guest, id, ticket)?;
+        self.recount_ticket(holding, ticket)?;
         match (was_kept, kept_sold_key(id, ticket)) {
             (Some(key), None) => self.state.unmark(Table::KeptSoldSeats, &key)?,
             (None, Some(key)) => self.state.mark(Table::KeptSoldSeats, &key)?,

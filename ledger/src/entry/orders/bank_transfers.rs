@@ -15,6 +15,7 @@ use crate::storage::keys;
 use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) type IndexRows = Vec<(Table, Vec<u8>)>;
 
@@ -103,6 +104,9 @@ impl<S: Write> Entry<'_, S> {
                 order.deadline_ms = transfer.deadline_ms(starts_ms);
             }
         })?;
+        if self.has(Feature::OrganiserIndexes) {
+            self.index_answers(order.user, id, order, &self.state.answers(order.user, id)?)?;
+        }
         for line in order.lines.iter().filter(|_| before.is_none()) {
             let mut ticket = self.ticket_required(line.ticket)?;
             self.update_ticket(line.ticket, &mut ticket, Some(id), |ticket| ticket.tagged.awaits_transfer = Some(()))?;

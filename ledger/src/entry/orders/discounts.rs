@@ -12,10 +12,9 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use crate::card_amounts::{self, NotChargeable};
-use crate::entities::{CodeId, Discount, DiscountCode, LineDiscount, Order, Ticket};
+use crate::entities::{CodeId, DiscountCode, LineDiscount, Order, Ticket};
 use crate::entry::{Entry, Stop};
 use crate::id::{CategoryId, ShowId};
-use crate::limits::{CATEGORIES_PER_SHOW_MAX, DISCOUNTS_PER_ORGANISER_MAX};
 use crate::money::Currency;
 use crate::outcome::{DiscountRefusal, Refusal};
 use crate::query::{self, KnownCode};
@@ -126,25 +125,5 @@ impl<S: Write> Entry<'_, S> {
         let mut code: DiscountCode = self.state.row_required(Table::DiscountCodes, &key)?;
         count(&mut code.taken);
         self.state.put(Table::DiscountCodes, &key, &code)
-    }
-
-    /// Adds a category's new name to its production's discounts that have the old one, which other dates may keep. A
-    /// discount for all shows stays as it is, because other productions may use the new name.
-    pub fn rename_in_discounts(&mut self, show: ShowId, old: &str, new: &str) -> Result<(), StoreError> {
-        if old == new || !self.has(Feature::Discounts) {
-            return Ok(());
-        }
-        let show = self.show_required(show)?;
-        let Some((organiser, production)) = show.organiser.zip(show.production()) else { return Ok(()) };
-        let prefix = keys::discounts_of(organiser, Some(production));
-        for id in self.state.ids_under(Table::DiscountsByProduction, &prefix, DISCOUNTS_PER_ORGANISER_MAX)? {
-            let key = keys::pair(organiser.0, id);
-            let mut discount: Discount = self.state.row_required(Table::Discounts, &key)?;
-            if discount.names(old) && !discount.names(new) && discount.categories.len() < CATEGORIES_PER_SHOW_MAX {
-                discount.categories.push(new.into());
-                self.state.put(Table::Discounts, &key, &discount)?;
-            }
-        }
-        Ok(())
     }
 }

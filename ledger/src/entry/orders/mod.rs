@@ -3,6 +3,7 @@
 pub(crate) mod add_ons;
 pub(crate) mod bank_transfers;
 mod cooldown;
+pub(crate) mod discount_rows;
 pub(crate) mod discounts;
 pub(crate) mod leases;
 pub(crate) mod locks;

@@ -5,18 +5,29 @@ use std::collections::BTreeSet;
 use crate::entities::{Answers, Order};
 use crate::entry::Entry;
 use crate::entry::box_office::buyer_names::{name_words, word_prefix};
-use crate::id::{OrderId, ShowId, TicketId, UserId};
+use crate::id::{ID_BYTES, Id, OrderId, TicketId, UserId};
 use crate::state::State;
 use crate::storage::keys;
+use crate::storage::rows::id_in;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 
-/// Returns the keys of `OrdersByName` for the names in a row. They contain its user, so they differ from those of other
-/// rows, and from those of the buyer's name.
-pub(crate) fn answer_keys(user: UserId, id: OrderId, answers: &Answers) -> Vec<Vec<u8>> {
-    let words: BTreeSet<Vec<u8>> = answers.names().flat_map(|answer| name_words(&answer.value)).collect();
-    let key = |show: ShowId, word: &[u8]| [&word_prefix(show, word)[..], &[1], &keys::pair(user.0, id.0)].concat();
-    answers.shows.iter().flat_map(|show| words.iter().map(move |word| key(*show, word))).collect()
+/// Returns the keys of `OrdersByName` for the names in a row, under its shows and under `organisers`. They contain its
+/// user, so they differ from those of other rows, and from those of the buyer's name.
+///
+/// Organisers also find a bank transfer by its customer. Any answer for the whole order but a tick can become that.
+pub(crate) fn answer_keys(
+    (user, id): (UserId, OrderId),
+    answers: &Answers,
+    organisers: &BTreeSet<UserId>,
+    is_bank_transfer: bool,
+) -> Vec<Vec<u8>> {
+    let names: BTreeSet<Vec<u8>> = answers.names().flat_map(|answer| name_words(&answer.value)).collect();
+    let customer = answers.given.iter().filter(|it| is_bank_transfer && it.line.is_none() && it.wording.is_none());
+    let all: BTreeSet<Vec<u8>> = customer.flat_map(|answer| name_words(&answer.value)).chain(names.clone()).collect();
+    let key = |owner: Id, word: &[u8]| [&word_prefix(owner, word)[..], &[1], &keys::pair(user.0, id.0)].concat();
+    let owners = answers.shows.iter().map(|show| (show.0, &names)).chain(organisers.iter().map(|it| (it.0, &all)));
+    owners.flat_map(|(owner, words)| words.iter().map(move |word| key(owner, word))).collect()
 }
 
 impl<S: Read> State<S> {
@@ -49,20 +60,43 @@ impl<S: Write> Entry<'_, S> {
             self.remove_answers(user, old)?;
         }
         let answers = Answers { shows: order.shows.clone(), ..answers };
-        for key in answer_keys(user, id, &answers) {
-            self.state.set_mark(Table::OrdersByName, &key, true)?;
-        }
+        self.index_answers(user, id, order, &answers)?;
+        self.recount(id, order);
         self.state.insert(Table::Answers, &keys::pair(user.0, id.0), &answers)
+    }
+
+    /// Adds the words of a row of answers that the index lacks.
+    pub fn index_answers(
+        &mut self,
+        user: UserId,
+        id: OrderId,
+        order: &Order,
+        answers: &Answers,
+    ) -> Result<(), StoreError> {
+        let organisers = self.indexed_organisers(Table::Answers, &keys::pair(user.0, id.0), &answers.shows)?;
+        self.set_words(&answer_keys((user, id), answers, &organisers, order.bank_transfer().is_some()), true).map(drop)
+    }
+
+    pub(in crate::entry) fn fill_answers(&mut self, key: &[u8], answers: &Answers) -> Result<usize, StoreError> {
+        let user = UserId(id_in(Table::Answers, key, 0)?);
+        let id = OrderId(id_in(Table::Answers, key, ID_BYTES)?);
+        let order = self.order_required(id)?;
+        self.recount(id, &order);
+        let organisers = self.organisers_of(&answers.shows)?;
+        let keys = answer_keys((user, id), answers, &organisers, order.bank_transfer().is_some());
+        Ok(self.set_words(&keys, true)? + order.lines.len())
     }
 
     /// Removes what a user has answered in an order, and returns it.
     fn remove_answers(&mut self, user: UserId, id: OrderId) -> Result<Answers, StoreError> {
         let answers = self.state.answers(user, id)?;
         if !answers.given.is_empty() {
-            for key in answer_keys(user, id, &answers) {
-                self.state.set_mark(Table::OrdersByName, &key, false)?;
-            }
-            self.state.remove(Table::Answers, &keys::pair(user.0, id.0))?;
+            let key = keys::pair(user.0, id.0);
+            let order = self.order_required(id)?;
+            let organisers = self.indexed_organisers(Table::Answers, &key, &answers.shows)?;
+            self.set_words(&answer_keys((user, id), &answers, &organisers, order.bank_transfer().is_some()), false)?;
+            self.recount(id, &order);
+            self.state.remove(Table::Answers, &key)?;
         }
         Ok(answers)
     }

@@ -2,5 +2,6 @@
 
 pub(crate) mod answer_rows;
 pub(crate) mod answering;
+pub(crate) mod counts;
 pub(crate) mod lists;
 pub(crate) mod slots;

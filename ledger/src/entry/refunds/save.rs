@@ -160,6 +160,7 @@ impl<S: Write> Entry<'_, S> {
     }
 
     fn save_refunded_order(&mut self, refunding: &mut Refunding) -> Result<(), StoreError> {
+        self.recount(refunding.id, &refunding.order);
         if refunding.is_unpaid() {
             // `cancel_unpaid` ends the order, and takes its tickets.
             refunding.order.refunds.refunding.clear();

@@ -3,7 +3,7 @@
 use holdfast_ledger::command::{Actor, Command, OfflineScan, Scanner};
 use holdfast_ledger::entities::{Door, GateSecret};
 use holdfast_ledger::invariants::check_invariants;
-use holdfast_ledger::limits::{CONFLICTS_PER_DOOR_MAX, GATES_PER_DOOR_MAX, SCANS_PER_UPLOAD_MAX, STEP_SCAN_MAX};
+use holdfast_ledger::limits::{CONFLICTS_PER_DOOR_MAX, GATES_PER_DOOR_MAX, SCANS_PER_UPLOAD_MAX};
 use holdfast_ledger::outcome::{Bound, Refusal, Reply};
 use holdfast_ledger::query::{self, DoorGuest};
 use holdfast_ledger::state::State;
@@ -38,8 +38,10 @@ impl Shop {
     /// Returns all guests that a lookup finds, and the number of its pages.
     fn look_up(&self, search: &str) -> (Vec<DoorGuest>, usize) {
         let (mut guests, mut after, mut pages) = (Vec::new(), None, 0);
+        let mut search = query::GuestSearch::new(self.door(), search);
+        while !search.prepare(&self.state).unwrap() {}
         while pages == 0 || after.is_some() {
-            let page = query::guests(&self.state, self.door(), search, after.as_ref(), 100).unwrap();
+            let page = query::guests(&self.state, &search, after.as_ref(), 100).unwrap();
             guests.extend(page.rows);
             (after, pages) = (page.next, pages + 1);
         }
@@ -52,7 +54,7 @@ fn the_last_guest_of_80_000_is_found_and_counted() {
     let mut shop = Shop::with_show(10, 80_000);
     (0..8).for_each(|thousand| shop.fill(thousand * 1_000..(thousand + 1) * 1_000));
     let (guests, pages) = shop.look_up("SMITH .7999.");
-    assert_eq!((guests.len(), pages), (10, 80_000 / STEP_SCAN_MAX));
+    assert_eq!((guests.len(), pages), (10, 1));
     let code = guests[9].code;
     assert_eq!(query::guests_of_order(&shop.state, shop.door(), code.order).unwrap(), guests);
     let scanner = Scanner::Account { show: Some(shop.show), gate: String::new() };

@@ -4,11 +4,12 @@ use std::cell::Cell;
 use std::ops::Range;
 
 use bytes::Bytes;
-use holdfast_ledger::command::{Command, Issue, IssueItem, IssueStock};
-use holdfast_ledger::entities::{Door, IssueMethod};
-use holdfast_ledger::id::ShowId;
+use holdfast_ledger::command::{
+    Command, Import, ImportStock, ImportedOrder, ImportedTicket, Issue, IssueItem, IssueStock,
+};
+use holdfast_ledger::entities::{Door, ImportKey, IssueMethod};
 use holdfast_ledger::limits::STEP_SCAN_MAX;
-use holdfast_ledger::query::{self, Cursor, EmailPart, OrderSearch, Page};
+use holdfast_ledger::query::{self, Cursor, Dates, EmailPart, GuestSearch, OrderSearch, Page};
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::store::{MemoryStore, Order, Read, StoreError};
 use holdfast_ledger::storage::tables::Table;
@@ -46,8 +47,14 @@ impl Read for CountingStore<'_> {
     }
 }
 
-fn prepared<S: Read>(state: &State<S>, show: ShowId, text: &str) -> OrderSearch {
-    let mut search = OrderSearch::new(show, text);
+fn prepared<S: Read>(state: &State<S>, dates: impl Into<Dates>, text: &str) -> OrderSearch {
+    let mut search = OrderSearch::new(dates, text);
+    while !search.prepare(state).expect("a store in memory") {}
+    search
+}
+
+fn prepared_at_door<S: Read>(state: &State<S>, door: Door, text: &str) -> GuestSearch {
+    let mut search = GuestSearch::new(door, text);
     while !search.prepare(state).expect("a store in memory") {}
     search
 }
@@ -89,13 +96,20 @@ impl Shop {
         }
     }
 
-    fn rows_read_by_searches(&self) -> [usize; SEARCHES.len()] {
+    /// Returns the rows that each search reads in the show's orders, in the organiser's, and at the door.
+    fn rows_read_by_searches(&self) -> [[usize; 3]; SEARCHES.len()] {
         let state = State::open(CountingStore { store: self.state.store(), rows: Cell::new(0) }).expect("a store");
+        let door = Door { show: self.show, seller: self.seller.user().expect("a user") };
         SEARCHES.map(|(search, found)| {
-            state.store().rows.set(0);
-            let page = query::orders_of_show(&state, &prepared(&state, self.show, search), None, PAGE_ROWS).unwrap();
+            let [of_show, of_all] = [Dates::Show(door.show), Dates::Organiser(door.seller)].map(|dates| {
+                state.store().rows.set(0);
+                let page = query::orders_of_show(&state, &prepared(&state, dates, search), None, PAGE_ROWS).unwrap();
+                assert_eq!(page.rows.len(), found, "{search:?}");
+                state.store().rows.take()
+            });
+            let page = query::guests(&state, &prepared_at_door(&state, door, search), None, PAGE_ROWS).unwrap();
             assert_eq!(page.rows.len(), found, "{search:?}");
-            state.store().rows.get()
+            [of_show, of_all, state.store().rows.get()]
         })
     }
 }
@@ -108,7 +122,7 @@ fn finding_an_order_reads_as_many_rows_among_30_000_as_among_3_000() {
     shop.issue_to_guests(3_000..30_000);
     let among_many = shop.rows_read_by_searches();
     for (at, (search, _)) in SEARCHES.iter().enumerate() {
-        println!("{search:?} reads {} rows among 3,000 orders, and {} among 30,000", among_few[at], among_many[at]);
+        println!("{search:?} reads {:?} rows among 3,000 orders, and {:?} among 30,000", among_few[at], among_many[at]);
     }
     assert_eq!(among_few, among_many);
 }
@@ -159,6 +173,35 @@ fn the_pages_of_a_search_have_each_order_once() {
 }
 
 #[test]
+fn the_pages_of_all_dates_have_sold_and_imported_orders_in_turn() {
+    let mut shop = Shop::with_show(10, 1_000);
+    for first in [0, 200] {
+        shop.issue_to_guests(first..first + 200);
+        for batch in [first, first + 60] {
+            let order = |number: u32| {
+                let key = ImportKey::of_barcode(shop.show, &number.to_string());
+                let ticket = ImportedTicket { key, stock: ImportStock::Category(shop.standing), price_minor: 0 };
+                ImportedOrder { external_id: None, name: "Anna".into(), email: None, tickets: vec![ticket] }
+            };
+            let orders = (batch..batch + 60).map(order).collect();
+            let import = Box::new(Import { orders, voided: Vec::new(), notify: false });
+            shop.sell(Command::ImportOrders { show: shop.show, import, tagged: Default::default() });
+        }
+    }
+    let ids = |dates: Dates, limit| {
+        let search = OrderSearch::new(dates, "anna");
+        let page = |after: Option<&Cursor>| query::orders_of_show(&shop.state, &search, after, limit).unwrap();
+        let pages = std::iter::successors(Some(page(None)), |last| last.next.as_ref().map(|next| page(Some(next))));
+        Vec::from_iter(pages.flat_map(|page| page.rows).map(|(id, _)| id))
+    };
+    let of_show = ids(shop.show.into(), 100);
+    assert_eq!(of_show.len(), 640);
+    for limit in [7, 100] {
+        assert_eq!(ids(shop.seller.user().expect("a user").into(), limit), of_show);
+    }
+}
+
+#[test]
 fn no_step_of_a_search_reads_more_than_a_few_rows_for_each_of_its_keys() {
     let mut shop = Shop::with_show(10, 2_200);
     shop.issue_to_guests(0..2_200);
@@ -168,9 +211,15 @@ fn no_step_of_a_search_reads_more_than_a_few_rows_for_each_of_its_keys() {
         let search = prepared(&state, shop.show, text);
         all_steps(&state, |after| query::orders_of_show(&state, &search, after, PAGE_ROWS))
     };
+    let guests = |text| {
+        let search = prepared_at_door(&state, door, text);
+        all_steps(&state, |after| query::guests(&state, &search, after, PAGE_ROWS))
+    };
     let addresses = EmailPart { part: "zz", shown: str::to_string };
     let searches = [
-        ("a guest", 1, all_steps(&state, |after| query::guests(&state, door, "guest02199", after, PAGE_ROWS))),
+        ("a guest", 1, guests("guest02199")),
+        ("a guest by a part within their name", 1, guests("uest02199")),
+        ("guests by a rare name", 1_000, guests("guest01")),
         ("orders by a rare name", 1_000, orders("guest01")),
         ("orders by a rare address", 1_000, orders("fan01")),
         ("orders by two terms", 0, orders("guest01 fan00")),

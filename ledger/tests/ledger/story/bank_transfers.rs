@@ -64,7 +64,11 @@ impl<S: Write> Story<S> {
             return Ok(query::account_to_pay(state, &order)?.map_or("no account".into(), |account| account.iban));
         }
         let found = match arguments.next_pos() {
-            Some(words) => query::bank_transfers(state, (UserId(id), words), None, 100)?,
+            Some(words) => {
+                let mut search = query::OrderSearch::new(UserId(id), words);
+                while !search.prepare(state)? {}
+                query::bank_transfers(state, &search, None, 100)?
+            }
             None => query::open_bank_transfers(state, UserId(id), None, 100)?,
         };
         let names: Vec<_> = found.rows.iter().map(|(id, _)| self.names.of(id.0)).collect();

@@ -11,7 +11,7 @@
 //! | `ann: refund_order s1 o1 [t1 t2] [amount=10]`, `ann: repaid s1 o1`, `ann: relist_refunded s1 o1 t1` | refunds |
 //! | `ann: unpaid s1 o1`, `ann: withdraw_refunds s1 o1 "reason"` | claims that end without money |
 //! | `gus: order_email o1 "b@example.org"`, `ann: correct_buyer s1 o1 "b@example.org"`, `ann: resend_order s1 o1`, `resend_any_order o1` | the buyer's email |
-//! | `find_orders s1 ["words"]`, `find_external s1 "id"`, `tills s1`, `repayments s1` | prints the state |
+//! | `find_orders s1 ["words"]`, `find_external s1 "id"`, `tills s1`, `repayments s1` | prints the state. The first three also take an organiser, for all their dates |
 
 use std::collections::BTreeMap;
 
@@ -20,8 +20,8 @@ use holdfast_ledger::command::{
     RefundPart, StaffOrder,
 };
 use holdfast_ledger::entities::{IssueMethod, Till};
-use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId};
-use holdfast_ledger::query;
+use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
+use holdfast_ledger::query::{self, Dates, TillRow};
 use holdfast_ledger::storage::store::Write;
 
 use super::arguments::{Arguments, number, subject};
@@ -161,10 +161,16 @@ fn issue<S: Write>(
 impl<S: Write> Story<S> {
     pub(super) fn printed_box_office(&self, name: &str, arguments: &mut Arguments) -> Fallible<String> {
         let (state, show) = (self.state(), ShowId(subject(arguments, self)?));
+        let dates =
+            if query::show(state, show)?.is_some() { Dates::Show(show) } else { Dates::Organiser(UserId(show.0)) };
+        if dates != Dates::Show(show) && !state.is_filled() {
+            arguments.next_pos();
+            return Ok("not indexed".into());
+        }
         let mut lines = Vec::new();
         if name == "tills" {
             let mut sums: BTreeMap<_, Till> = BTreeMap::new();
-            for (staff, method, till) in query::tills(state, show, 0, None, 100)?.rows {
+            for TillRow { staff, method, till, .. } in query::tills(state, dates, 0, None, 100)?.rows {
                 sums.entry((self.names.of(staff.0), method.name())).or_default().add(&till);
             }
             for ((staff, method), Till { tickets, taken_minor, repaid_minor, .. }) in sums {
@@ -173,9 +179,9 @@ impl<S: Write> Story<S> {
         } else {
             let orders = match name {
                 "repayments" => query::repayments_due(state, show, None, 100)?,
-                "find_external" => query::orders_by_external_id(state, show, &text(arguments)?, None, 100)?,
+                "find_external" => query::orders_by_external_id(state, dates, &text(arguments)?, None, 100)?,
                 _ => {
-                    let mut search = query::OrderSearch::new(show, arguments.next_pos().unwrap_or_default());
+                    let mut search = query::OrderSearch::new(dates, arguments.next_pos().unwrap_or_default());
                     while !search.prepare(state)? {}
                     query::orders_of_show(state, &search, None, 100)?
                 }

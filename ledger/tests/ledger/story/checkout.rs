@@ -8,7 +8,7 @@
 //! | `bob: mixed s1 2 t1 t2 in=c2 [code=…]` | a party and seats in one such order |
 //! | `ann: questions s1 "meal choice ticket required in:Stalls" … [label=…]` | each is an id, a kind and flags. A choice has Fish and Vegan |
 //! | `bob: answer o1 "meal t1=Fish" "terms=yes"`, `bob: pay_with o1 …`, `bob: confirm_with o1 …` | answers, alone or with a payment |
-//! | `answers o1` | prints an order's questions and answers |
+//! | `answers o1`, `answer_counts s1` | prints an order's questions and answers, or the counts of a show's |
 
 use holdfast_ledger::command::{
     ChangeFields, Command, DateDetails, NewAnswer, OrderChoice, PaymentFields, Seen, ShowChange, Wanted, WantedSeat,
@@ -133,6 +133,11 @@ fn answer<S: Write>(words: &str, story: &Story<S>) -> Fallible<NewAnswer> {
 
 impl<S: Write> Story<S> {
     pub(super) fn printed_checkout(&self, name: &str, arguments: &mut Arguments) -> Fallible<String> {
+        if name == "answer_counts" {
+            let counts = query::answer_counts(self.state(), ShowId(subject(arguments, self)?))?;
+            let counts = Vec::from_iter(counts.iter().map(|it| format!("{} {} {}", it.question, it.value, it.count)));
+            return Ok(if counts.is_empty() { "none".into() } else { counts.join("; ") });
+        }
         let id = OrderId(subject(arguments, self)?);
         let order = query::order(self.state(), id)?.ok_or("no such order")?;
         if name == "offered" {

@@ -99,7 +99,9 @@ impl<S: Write> Story<S> {
 
     pub(super) fn printed_guests(&self, arguments: &mut Arguments) -> Fallible<String> {
         let door = self.door(arguments)?;
-        let guests = query::guests(self.state(), door, arguments.next_pos().unwrap_or_default(), None, 100)?.rows;
+        let mut search = query::GuestSearch::new(door, arguments.next_pos().unwrap_or_default());
+        while !search.prepare(self.state())? {}
+        let guests = query::guests(self.state(), &search, None, 100)?.rows;
         let line = |guest: &query::DoorGuest| {
             let admitted = optional("in at", guest.admission.as_ref().map(|admission| time(admission.admitted_ms)));
             let (ticket, holder) = (self.names.of(guest.code.ticket.0), self.names.of(guest.holder.0));

@@ -6,7 +6,7 @@
 //! | `ann: undo_import s1 "0001 _1" file=monday`, `of_file s1 "monday"` | takes tickets of a file back; prints those that it has |
 //! | `ann: keep t1` | keeps a seat back, also a sold one |
 //! | `ann: own_logo [bytes=N]` | sets the organiser's logo, or removes it |
-//! | `barcode s1 "0001"`, `kept_sold s1`, `at_seat s1 "A 1"`, `own_logo_of ann` | prints the state |
+//! | `barcode s1 "0001"`, `files s1`, `kept_sold s1`, `at_seat s1 "A 1"`, `own_logo_of ann` | prints the state |
 
 use holdfast_ledger::command::{
     Command, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode, LatePrice, NewLogo,
@@ -99,6 +99,11 @@ impl<S: Write> Story<S> {
                 tickets.sort_by_key(|it| it.code.ticket);
                 let words = tickets.iter().map(|it| format!("{} {:?}", self.names.of(it.code.ticket.0), it.used));
                 return Ok(format!("[{}]", words.collect::<Vec<_>>().join(", ")));
+            }
+            "files" => {
+                let files = query::files_of_show(state, show, None)?.rows.into_iter();
+                let counts = files.map(|file| query::count_of_file(state, show, file, None).map(|(count, _)| count));
+                return Ok(format!("{:?} tickets", counts.collect::<Result<Vec<_>, _>>()?));
             }
             "kept_sold" => query::kept_sold_seats(state, show, None, 100)?.rows.iter().map(|row| row.0.0).collect(),
             _ => query::orders_at_seat(state, show, &text(arguments)?)?.iter().map(|order| order.0).collect(),

@@ -324,7 +324,9 @@ impl<S: Write> Story<S> {
                 told
             }
             "code" => self.code(arguments)?,
-            "barcode" | "of_file" | "kept_sold" | "at_seat" | "own_logo_of" => self.printed_import(name, arguments)?,
+            "barcode" | "of_file" | "files" | "kept_sold" | "at_seat" | "own_logo_of" => {
+                self.printed_import(name, arguments)?
+            }
             "resale_offers" => self.resale_offers(arguments)?,
             "hash" => format!("{:032x}", self.state().state_hash()),
             "history" => self.names.history(self.state(), arguments.next_pos().ok_or("of what?")?)?,
@@ -346,7 +348,7 @@ impl<S: Write> Story<S> {
             "refunds" | "takings" | "refund_sums" | "requests" | "account" => {
                 self.printed_about_refunds(name, arguments)?
             }
-            "offered" | "answers" => self.printed_checkout(name, arguments)?,
+            "offered" | "answers" | "answer_counts" => self.printed_checkout(name, arguments)?,
             "listing" | "merge_effect" | "similar" => self.printed_listings(name, arguments)?,
             "staff" => self.printed_staff(arguments)?,
             "bookings" => self.printed_bookings(arguments)?,

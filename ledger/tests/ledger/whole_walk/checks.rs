@@ -78,6 +78,12 @@ impl History {
         super::add_ons::check_offers(world)?;
         self.listings.check(world, tally)?;
         self.bank_transfers.check(world, tally)?;
+        if self.version >= Feature::OrganiserIndexes.since() && !world.state.is_filled() {
+            tally.meet("a command meets an unfinished fill");
+        }
+        if !world.raw_rows(Table::AnswerCounts).is_empty() {
+            tally.meet("an answer is counted");
+        }
         self.version = world.state.meta().version;
         check_capacities(world)
     }

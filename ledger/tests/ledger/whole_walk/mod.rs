@@ -82,6 +82,8 @@ const EXPECTED: &[&str] = &[
     "a sold order gets a lost payment",
     "a ticket is admitted on several days",
     "a corrected customer is erased",
+    "a command meets an unfinished fill",
+    "an answer is counted",
     "an expired hold is released",
     "an expired order is confirmed",
     "an import is undone",

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_model::questions::{AnswerValue, KindName, QuestionView, ScopeName};
+use holdfast_model::questions::{AnswerCountView, AnswerValue, KindName, QuestionView, ScopeName};
 
 use super::views::{Door, DoorTicket};
-use crate::client::error::PageError;
+use crate::client::error::{PageError, if_indexed};
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::markdown::without_links;
 use crate::ui::views::Show;
@@ -22,27 +22,50 @@ struct Tally {
     /// What is counted.
     unit: &'static str,
     /// The options in their order, and then those that the organiser has removed since.
-    counts: Vec<(String, usize)>,
+    counts: Vec<(String, u32)>,
 }
 
 impl Tally {
-    fn new(question: &QuestionView, guests: &[DoorTicket]) -> Tally {
-        let options = if question.kind == KindName::Tick { vec![TICKED.into()] } else { question.options.clone() };
-        let mut counts: Vec<(String, usize)> = options.into_iter().map(|option| (option, 0)).collect();
-        let (is_per_order, mut orders) = (question.per == ScopeName::Order, BTreeSet::new());
-        for guest in guests.iter().filter(|guest| guest.void().is_none()) {
-            let Some(answer) = guest.answers.iter().find(|answer| answer.question_id == question.id) else { continue };
-            if is_per_order && !orders.insert(&guest.order_id) {
-                continue;
-            }
-            let value = if let AnswerValue::Text(text) = &answer.value { text.as_str() } else { TICKED };
-            match counts.iter_mut().find(|(option, _)| option == value) {
-                Some((_, count)) => *count += 1,
-                None => counts.push((value.into(), 1)),
+    fn new(question: &QuestionView, all: &[AnswerCountView]) -> Tally {
+        let is_tick = question.kind == KindName::Tick;
+        let options = if is_tick { vec![TICKED.into()] } else { question.options.clone() };
+        let mut counts: Vec<(String, u32)> = options.into_iter().map(|option| (option, 0)).collect();
+        for answer in all.iter().filter(|answer| answer.question_id == question.id) {
+            match counts.iter_mut().find(|(option, _)| is_tick || *option == answer.value) {
+                Some((_, count)) => *count += answer.count,
+                None => counts.push((answer.value.clone(), answer.count)),
             }
         }
-        Tally { label: without_links(&question.label), unit: if is_per_order { "Orders" } else { "Tickets" }, counts }
+        let unit = if question.per == ScopeName::Order { "Orders" } else { "Tickets" };
+        Tally { label: without_links(&question.label), unit, counts }
     }
+}
+
+/// Returns the answers of the guest list, each with a count of 1, and whether those are all. It serves until the ledger
+/// has its counts.
+async fn count_guests(visit: &Visit, door: &Door, show: &Show) -> Result<(Vec<AnswerCountView>, bool), PageError> {
+    let route = door.route("guests");
+    let mut is_cut = false;
+    let mut guests = visit.api.rows::<DoorTicket>(&route, &[], "", TICKETS_MAX).await?.noting(&mut is_cut);
+    if show.has_add_ons() {
+        guests.extend(visit.api.rows(&route, &[("addOns", "true")], "", TICKETS_MAX).await?.noting(&mut is_cut));
+    }
+    let (mut counts, mut of_orders) = (Vec::new(), BTreeSet::new());
+    for guest in guests.iter().filter(|guest| guest.void().is_none()) {
+        for answer in &guest.answers {
+            let is_per_order =
+                show.questions.iter().any(|it| it.id == answer.question_id && it.per == ScopeName::Order);
+            if !is_per_order || of_orders.insert((&guest.order_id, &answer.question_id)) {
+                let value = if let AnswerValue::Text(text) = &answer.value { text } else { TICKED };
+                counts.push(AnswerCountView {
+                    question_id: answer.question_id.to_string(),
+                    value: value.into(),
+                    count: 1,
+                });
+            }
+        }
+    }
+    Ok((counts, !is_cut))
 }
 
 #[derive(Template)]
@@ -58,13 +81,15 @@ struct CountsPage {
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     visit.signed_in()?;
     let (door, show) = (Door::read(&visit.api, &id).await?, visit.api.show(&id).await?);
-    let route = door.route("guests");
-    let mut is_cut = false;
-    let mut guests = visit.api.rows::<DoorTicket>(&route, &[], "", TICKETS_MAX).await?.noting(&mut is_cut);
-    if show.has_add_ons() {
-        guests.extend(visit.api.rows(&route, &[("addOns", "true")], "", TICKETS_MAX).await?.noting(&mut is_cut));
-    }
-    let counted = show.questions.iter().filter(|it| matches!(it.kind, KindName::Choice | KindName::Tick));
-    let tallies = counted.map(|question| Tally::new(question, &guests)).collect();
-    ok(&CountsPage { chrome: Chrome::new(&visit, "sell"), show, tallies, is_whole: !is_cut })
+    let counted =
+        Vec::from_iter(show.questions.iter().filter(|it| matches!(it.kind, KindName::Choice | KindName::Tick)));
+    let (counts, is_whole) = if counted.is_empty() {
+        (Vec::new(), true)
+    } else if let Some(counts) = if_indexed(visit.api.get(door.route("answer-counts")).json().await)? {
+        (counts, true)
+    } else {
+        count_guests(&visit, &door, &show).await?
+    };
+    let tallies = counted.into_iter().map(|question| Tally::new(question, &counts)).collect();
+    ok(&CountsPage { chrome: Chrome::new(&visit, "sell"), show, tallies, is_whole })
 }

@@ -1,5 +1,7 @@
 //! Lists of orders: those of a show, those that its box office has to repay, or what a search finds on all shows.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
@@ -9,7 +11,7 @@ use serde::Deserialize;
 
 use super::shows::{DateChoice, SHOWS_AT_ONCE, published, read_show};
 use crate::client::api::query;
-use crate::client::error::PageError;
+use crate::client::error::{PageError, if_indexed};
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::views::{Order, Show};
 use crate::ui::visit::Visit;
@@ -17,7 +19,7 @@ use crate::ui::when::MomentExt;
 use crate::ui::{back_office, money};
 
 const ROWS: &str = "50";
-/// A search ends once it has found this many orders.
+/// A search of each date ends once it has found this many orders.
 const FOUND_MAX: usize = 100;
 
 #[derive(Template)]
@@ -29,6 +31,8 @@ struct OrdersPage {
     dates: DateChoice,
     /// A search has not reached all orders.
     is_cut: bool,
+    /// It has left some dates out.
+    lacks_dates: bool,
     search: String,
     only_due: bool,
     orders: Vec<Order>,
@@ -39,7 +43,18 @@ struct OrdersPage {
 impl OrdersPage {
     fn of_dates(visit: &Visit, section: &'static str, dates: DateChoice) -> OrdersPage {
         let (show, is_cut, search, only_due, orders, next, notice) = Default::default();
-        OrdersPage { chrome: Chrome::new(visit, section), show, dates, is_cut, search, only_due, orders, next, notice }
+        OrdersPage {
+            chrome: Chrome::new(visit, section),
+            show,
+            dates,
+            is_cut,
+            lacks_dates: false,
+            search,
+            only_due,
+            orders,
+            next,
+            notice,
+        }
     }
 
     fn is_counter(&self) -> bool {
@@ -65,10 +80,29 @@ impl OrdersPage {
         }
     }
 
-    /// Adds the matches among the bank transfers and on the other shows, the coming ones first.
-    async fn search_all(&mut self, visit: &Visit) -> Result<(), PageError> {
-        self.add_bank_transfers(visit).await?;
-        let (mut shows, is_whole) = published(visit, true).await?;
+    /// Adds a page of the matches on all dates, and before the first one those among the bank transfers.
+    async fn search_all(&mut self, visit: &Visit, cursor: &str) -> Result<(), PageError> {
+        if cursor.is_empty() {
+            self.add_bank_transfers(visit).await?;
+        }
+        let asked = query(&[("q", &self.search), ("cursor", cursor), ("limit", ROWS)]);
+        let response = visit.api.get(format!("/api/organisers/me/orders{asked}")).uncounted().send().await;
+        let Some(response) = if_indexed(response)? else { return self.search_each_date(visit).await };
+        for order in response.json::<Vec<Order>>()? {
+            let shows = BTreeSet::from_iter(order.tickets.iter().filter_map(|line| line.seat.show_id));
+            let of_show = |show| visit.api.get(format!("/api/shows/{show}/orders/{}", order.id)).uncounted().json();
+            let parts = if shows.len() > 1 { try_join_all(shows.into_iter().map(of_show)).await? } else { vec![order] };
+            self.add(parts);
+        }
+        let next = |cursor: String| format!("/sell/orders{}", query(&[("q", &self.search), ("cursor", &cursor)]));
+        self.next = response.next_cursor().map(|cursor| visit.named(&next(cursor)));
+        Ok(())
+    }
+
+    /// Adds the matches on the other shows, the coming ones first, until the ledger has an index of all.
+    async fn search_each_date(&mut self, visit: &Visit) -> Result<(), PageError> {
+        let (mut shows, is_whole) = published(visit).await?;
+        self.lacks_dates = !is_whole;
         shows.retain(|other| self.show.as_ref().is_none_or(|show| show.id != other.id));
         let asked = query(&[("q", &self.search), ("limit", ROWS)]);
         for shows in shows.chunks(SHOWS_AT_ONCE) {
@@ -76,7 +110,7 @@ impl OrdersPage {
                 shows.iter().map(|show| visit.api.get(format!("/api{}/orders{asked}", show.path())).uncounted().send());
             for response in try_join_all(requests).await? {
                 self.add(response.json()?);
-                self.is_cut |= !is_whole || response.next_cursor().is_some() || self.orders.len() >= FOUND_MAX;
+                self.is_cut |= response.next_cursor().is_some() || self.orders.len() >= FOUND_MAX;
                 if self.orders.len() >= FOUND_MAX {
                     return Ok(());
                 }
@@ -124,7 +158,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         ..OrdersPage::of_dates(&visit, back_office::ORDERS, DateChoice::default())
     };
     if !shown.search.is_empty() && !only_due && shown.next.is_none() {
-        shown.search_all(&visit).await?;
+        shown.search_all(&visit, "").await?;
     }
     ok(&shown)
 }
@@ -139,7 +173,8 @@ pub async fn of_all_shows(visit: Visit, uri: Uri) -> Result<Response, PageError>
         search: at.q.trim().into(),
         ..OrdersPage::of_dates(&visit, back_office::ORDERS, DateChoice::default())
     };
-    shown.search_all(&visit).await?;
+    visit.signed_in()?;
+    shown.search_all(&visit, &at.cursor).await?;
     ok(&shown)
 }
 

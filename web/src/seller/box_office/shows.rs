@@ -30,17 +30,14 @@ fn is_published(show: &Show) -> bool {
 
 /// Returns the organiser's published shows, the current ones first and then the latest past ones, and whether those are
 /// all.
-pub async fn published(visit: &Visit, with_past: bool) -> Result<(Vec<Show>, bool), PageError> {
+pub async fn published(visit: &Visit) -> Result<(Vec<Show>, bool), PageError> {
     visit.signed_in()?;
     let (periods, mut is_cut) = (Periods::of(visit), false);
     let mut shows: Vec<Show> =
         visit.api.rows("/api/shows", &periods.current(), "", LOOPED_MAX).await?.noting(&mut is_cut);
-    if with_past {
-        let mut past: Vec<Show> =
-            visit.api.rows("/api/shows", &periods.begun(), "", LOOPED_MAX).await?.noting(&mut is_cut);
-        past.retain(|show| shows.iter().all(|current| current.id != show.id));
-        shows.append(&mut past);
-    }
+    let mut past: Vec<Show> = visit.api.rows("/api/shows", &periods.begun(), "", LOOPED_MAX).await?.noting(&mut is_cut);
+    past.retain(|show| shows.iter().all(|current| current.id != show.id));
+    shows.append(&mut past);
     shows.retain(is_published);
     Ok((shows, !is_cut))
 }

@@ -16,7 +16,8 @@ use serde::Deserialize;
 
 use super::shows::{SHOWS_AT_ONCE, published, read_show};
 use crate::client::api::query;
-use crate::client::error::PageError;
+use crate::client::error::{PageError, if_indexed};
+use crate::seller::selling::listed::Periods;
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::FormState;
@@ -104,6 +105,8 @@ struct TotalsPage {
     show: Option<Show>,
     form_state: FormState,
     tables: Vec<Table>,
+    /// The totals lack some dates.
+    is_cut: bool,
 }
 
 #[derive(Default, Deserialize)]
@@ -122,6 +125,35 @@ async fn read(visit: &Visit, show: &Show, from: &str) -> Result<TotalsView, Page
     visit.api.get(format!("/api{}/box-office{}", show.path(), query(&[("from", from)]))).uncounted().json().await
 }
 
+/// Returns the totals of all dates, and whether they lack some. Until the ledger has their sums, it reads each date.
+async fn read_all(visit: &Visit, show: Option<&Show>, from: &str) -> Result<(Vec<TotalsView>, bool), PageError> {
+    let path = format!("/api/organisers/me/box-office{}", query(&[("from", from)]));
+    if let Some(totals) = if_indexed(visit.api.get(path).json().await)? {
+        return Ok((totals, false));
+    }
+    let (mut shows, is_whole) = published(visit).await?;
+    shows.retain(|other| show.is_none_or(|show| show.id != other.id && show.organiser_id == other.organiser_id));
+    shows.extend(show.cloned());
+    let mut totals = Vec::new();
+    for shows in shows.chunks(SHOWS_AT_ONCE) {
+        totals.extend(try_join_all(shows.iter().map(|show| read(visit, show, from))).await?);
+    }
+    Ok((totals, !is_whole))
+}
+
+/// Returns the time zone of the organiser's next date, or else of their last.
+async fn usual_zone(visit: &Visit) -> Result<Zone, PageError> {
+    let periods = Periods::of(visit);
+    for period in [periods.current(), periods.begun()] {
+        let asked = query(&[&period[..], &[("limit", "5")]].concat());
+        let shows: Vec<Show> = visit.api.get(format!("/api/shows{asked}")).uncounted().json().await?;
+        if let Some(show) = shows.iter().find(|show| show.is_organised()) {
+            return Ok(show.as_seat().zone());
+        }
+    }
+    Ok(Zone::utc())
+}
+
 /// `GET /sell/shows/{id}/box-office/totals`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     totals(&visit, Some(read_show(&visit, &id).await?), uri).await
@@ -129,28 +161,24 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 
 /// `GET /sell/box-office/totals`
 pub async fn of_all_shows(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    visit.signed_in()?;
     totals(&visit, None, uri).await
 }
 
 async fn totals(visit: &Visit, show: Option<Show>, uri: Uri) -> Result<Response, PageError> {
-    let (mut shows, _) = published(visit, true).await?;
-    shows.retain(|other| {
-        show.as_ref().is_none_or(|show| show.id != other.id && show.organiser_id == other.organiser_id)
-    });
-    shows.splice(..0, show.clone());
-    let (zone, Query(period)) = (
-        shows.first().map_or_else(Zone::utc, |show| show.as_seat().zone()),
-        Query::<Period>::try_from_uri(&uri).unwrap_or_default(),
-    );
+    let zone = match &show {
+        Some(show) => show.as_seat().zone(),
+        None => usual_zone(visit).await?,
+    };
+    let Query(period) = Query::<Period>::try_from_uri(&uri).unwrap_or_default();
+    let mut is_cut = false;
     let since = if period.since.is_empty() { evening_start(&zone, visit.now_ms()) } else { period.since };
     let (mut form_state, mut tables) = (FormState::of(&[("since", &since)]), Vec::new());
     let from_ms = moment::read(&since, Expected { zone: Some(&zone), order: None });
     match from_ms {
         Ok(from_ms) => {
-            let (from, mut evening) = (moment::rfc3339(from_ms).unwrap_or_default(), Vec::new());
-            for shows in shows.chunks(SHOWS_AT_ONCE) {
-                evening.extend(try_join_all(shows.iter().map(|show| read(visit, show, &from))).await?);
-            }
+            let evening;
+            (evening, is_cut) = read_all(visit, show.as_ref(), &moment::rfc3339(from_ms).unwrap_or_default()).await?;
             tables.extend([
                 Table::by_method("by-method", "By method, for all dates", &evening),
                 Table::by_staff(&evening),
@@ -162,5 +190,5 @@ async fn totals(visit: &Visit, show: Option<Show>, uri: Uri) -> Result<Response,
         tables.push(Table::by_method("whole-sale", "The whole sale of this date", &[read(visit, show, "").await?]));
     }
     let status = if form_state.is_refused() { StatusCode::BAD_REQUEST } else { StatusCode::OK };
-    page(status, &TotalsPage { chrome: Chrome::new(visit, back_office::BOX_OFFICE), show, form_state, tables })
+    page(status, &TotalsPage { chrome: Chrome::new(visit, back_office::BOX_OFFICE), show, form_state, tables, is_cut })
 }

@@ -1,6 +1,7 @@
 //! The sellers' and organisers' pages.
 
 mod accounts;
+mod all_dates;
 mod books;
 mod box_office;
 mod changes;

@@ -18,7 +18,7 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 
-/// The most steps of the search for a date's files. Each passes over 100 files of the shop.
+/// The most steps of the search for a date's files. Each passes over 100 files.
 const STEPS_MAX: usize = 200;
 
 pub fn file_of_id(id: &str) -> Option<ImportFile> {
