@@ -39,6 +39,9 @@ u holdfast-notifications - "Holdfast notifications service" /var/lib/holdfast-no
 USERS
 cat "$here/../LICENSE-MIT" "$here/../LICENSE-APACHE" >"$root/usr/share/doc/holdfast/copyright"
 cp -r "$here/../README.md" "$here/../CHANGELOG.md" "$here/../SECURITY.md" "$here/../docs" "$root/usr/share/doc/holdfast"
+# The manual links to these pages, and the simulator's users need its own.
+(cd "$here/.." && cp -r --parents api/tests/*.md dev/*.md dev/bench/*.md dev/bench/performance ledger/*.md raft/*.md \
+    sim/*.md sim/*.svg sim/shrunk "$root/usr/share/doc/holdfast")
 # The site is for browsers. The Markdown above is for terminals, and messages refer to it.
 cp -r "$manual" "$root/usr/share/doc/holdfast/manual"
 mkdir "$root/usr/share/doc/holdfast/deploy" "$root/usr/share/doc/holdfast/language"

@@ -2,7 +2,8 @@
 
 Usage: build.py TOOLS_DIR OUT_DIR
 
-The headings and links of docs/README.md become the navigation. Source files that a page links to get a page each.
+The tables of docs/README.md and of its directories' README.md become the navigation. Source files that a page links to
+get a page each. Pages for contributors are left out.
 """
 
 import os
@@ -11,6 +12,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -19,11 +21,17 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 DOCS = ROOT / "docs"
 CONTENTS = DOCS / "README.md"
+FOR_CONTRIBUTORS = ("docs/CONTRIBUTING.md", "docs/internals", "api/tests", "dev", "ledger", "raft", "sim")
 PICTURES = (".png", ".svg")
 # The page of a larger directory has only the names of its files.
 DIRECTORY_FILES_MAX = 10
-LINK = re.compile(r"\[([^\]]*)\]\(([^)\s]+)\)")
-CODE_OR_TARGET = re.compile(r"^ *```.*?^ *```|`[^`\n]*`|\]\((?P<target>[^)\s]+)\)", re.MULTILINE | re.DOTALL)
+LINK = r"\[(?P<text>[^\[\]]*)\]\((?P<target>[^)\s]+)\)"
+CODE_OR_LINK = re.compile(rf"^ *```.*?^ *```|`[^`\n]*`|{LINK}", re.MULTILINE | re.DOTALL)
+ROW = re.compile(rf"^\| {LINK}", re.MULTILINE)
+
+
+def is_for_contributors(file: Path) -> bool:
+    return any(file.is_relative_to(ROOT / path) for path in FOR_CONTRIBUTORS)
 
 
 def place(file: Path) -> Path:
@@ -64,10 +72,12 @@ def copy_page(page: Path, book: Path) -> list[Path]:
         file = (page.parent / url.path).resolve()
         if not file.exists() or not file.is_relative_to(ROOT):
             sys.exit(f"manual: {page.relative_to(ROOT)} links to {url.path}, which is not in the repository")
+        if is_for_contributors(file):
+            return f'<abbr title="{file.relative_to(ROOT)} in the repository">{match["text"]}</abbr>'
         linked.append(file)
-        return f"]({url._replace(path=os.path.relpath(place(file), place(page).parent)).geturl()})"
+        return f"[{match['text']}]({url._replace(path=os.path.relpath(place(file), place(page).parent)).geturl()})"
 
-    (book / place(page)).write_text(CODE_OR_TARGET.sub(adjust, page.read_text("utf-8")), "utf-8")
+    (book / place(page)).write_text(CODE_OR_LINK.sub(adjust, page.read_text("utf-8")), "utf-8")
     return linked
 
 
@@ -90,23 +100,25 @@ def copy_reachable(book: Path) -> set[Path]:
     return copied
 
 
+def entries(index: Path, depth: int = 0) -> Iterator[tuple[int, str, Path]]:
+    """Yields the depth, the title and the file of each page in an index's table, and in the indexes that it lists."""
+    for title, target in ROW.findall(index.read_text("utf-8")):
+        page = (index.parent / target).resolve()
+        yield depth, title, page
+        if page.name == CONTENTS.name and page.is_relative_to(DOCS):
+            yield from entries(page, depth + 1)
+
+
 def summary(files: set[Path]) -> str:
-    """Returns mdBook's navigation: the pages of the contents under their headings, and then the other files."""
+    """Returns mdBook's navigation: the pages of the indexes, and then the other files."""
     lines = ["[The manual](index.md)\n"]
     listed = {CONTENTS}
-    for number, section in enumerate(CONTENTS.read_text("utf-8").split("\n## ")):
-        entries = []
-        for title, target in LINK.findall(section):
-            page = (DOCS / urlsplit(target).path).resolve()
-            if page in files and page.suffix == ".md" and page not in listed:
-                listed.add(page)
-                entries.append(f"[{title}]({place(page)})")
-        if number == 0:
-            lines += [f"{entry}\n" for entry in entries]
-        elif entries:
-            lines += [f"\n# {section.splitlines()[0]}\n", *(f"- {entry}" for entry in entries)]
-    if unlisted := sorted(str(page.relative_to(ROOT)) for page in set(DOCS.rglob("*.md")) - listed):
-        sys.exit(f"manual: docs/README.md does not list {', '.join(unlisted)}")
+    for depth, title, page in entries(CONTENTS):
+        listed.add(page)
+        lines.append(f"{'  ' * depth}- [{title}]({place(page)})")
+    pages = {page for page in DOCS.rglob("*.md") if not is_for_contributors(page)}
+    if unlisted := sorted(str(page.relative_to(ROOT)) for page in pages - listed):
+        sys.exit(f"manual: no README.md in docs/ lists {', '.join(unlisted)}")
     lines += ["\n# Appendix\n", "- [Linked files]()"]
     others = sorted(file for file in files - listed if file.suffix not in PICTURES)
     lines += [f"  - [{file.relative_to(ROOT)}]({place(file)})" for file in others]

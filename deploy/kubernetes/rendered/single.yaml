@@ -1,7 +1,7 @@
 apiVersion: v1
 data:
   nats.conf: |
-    # One broker. The ledger fills it again if it loses something: see docs/api/EVENTS.md.
+    # One broker. The ledger fills it again if it loses something: see docs/operating/BROKER.md.
     listen: 0.0.0.0:4222
     http: 0.0.0.0:8222
     authorization: $NATS_LOGIN
@@ -13,7 +13,7 @@ kind: ConfigMap
 metadata:
   labels:
     app.kubernetes.io/part-of: holdfast
-  name: nats-config-db59kt8hf6
+  name: nats-config-9kd4m56b62
   namespace: holdfast
 ---
 apiVersion: v1
@@ -680,7 +680,7 @@ spec:
           type: RuntimeDefault
       volumes:
       - configMap:
-          name: nats-config-db59kt8hf6
+          name: nats-config-9kd4m56b62
         name: config
   volumeClaimTemplates:
   - metadata:

@@ -1,5 +1,4 @@
-//! The tables of `docs/reference/RELIABILITY.md` and `sim/PLANTED-BUGS.md` are complete, and those of faults
-//! and guarantees name only things that exist.
+//! The tables of faults, guarantees and planted bugs are complete, and name only things that exist.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -10,14 +9,15 @@ use holdfast_sim::checks::{CHECKS, DURING_THE_RUN};
 use holdfast_sim::schedule::families::FAMILIES;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 
+const SIMULATION: &str = "sim/SIMULATION.md";
+
 fn repository() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// Returns the lines of one section of the page.
-fn section(title: &str) -> Vec<String> {
-    let page =
-        fs::read_to_string(repository().join("docs/reference/RELIABILITY.md")).expect("docs/reference/RELIABILITY.md");
+/// Returns the lines of one section of a page.
+fn section(path: &str, title: &str) -> Vec<String> {
+    let page = fs::read_to_string(repository().join(path)).expect(path);
     let lines = page.lines().skip_while(|line| *line != format!("## {title}")).skip(1);
     let lines: Vec<String> = lines.take_while(|line| !line.starts_with("## ")).map(str::to_string).collect();
     assert!(!lines.is_empty(), "there is no section {title}");
@@ -66,8 +66,9 @@ fn known() -> BTreeSet<String> {
 #[test]
 fn tables_name_only_existing_things() {
     let known = known();
-    for title in ["Faults", "Guarantees", "Drills with real processes"] {
-        for line in section(title).iter().filter(|line| line.starts_with('|')) {
+    let drills = ("dev/TESTING.md", "Drills with real processes");
+    for (path, title) in [(SIMULATION, "Faults by cause"), (SIMULATION, "Guarantees"), drills] {
+        for line in section(path, title).iter().filter(|line| line.starts_with('|')) {
             let unknown: Vec<&str> = names(line).into_iter().filter(|name| !known.contains(*name)).collect();
             assert!(unknown.is_empty(), "{title}: there is no {unknown:?}");
         }
@@ -76,7 +77,7 @@ fn tables_name_only_existing_things() {
 
 #[test]
 fn every_check_and_every_planted_bug_has_a_row() {
-    let promises = section("Guarantees").join("\n");
+    let promises = section(SIMULATION, "Guarantees").join("\n");
     for check in CHECKS.iter().map(|check| check.name).chain(DURING_THE_RUN) {
         assert!(names(&promises).contains(&check), "no promise names the check {check}");
     }
@@ -88,7 +89,7 @@ fn every_check_and_every_planted_bug_has_a_row() {
 
 #[test]
 fn every_fault_that_seeds_draw_has_a_row() {
-    let rows = section("Faults").join("\n");
+    let rows = section(SIMULATION, "Faults by cause").join("\n");
     let size = |nodes| Size { nodes, ..Size::default() };
     let drawn = (0..100).flat_map(|seed| from_seed(seed, size(3 + 2 * (seed as u32 % 2))).faults);
     let missing: BTreeSet<&str> =
