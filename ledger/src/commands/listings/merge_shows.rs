@@ -5,7 +5,8 @@
 //!   tickets have not all moved away.
 //! - From the first command on, the old show is not listed, takes no ticket and grants no lock.
 //! - One command moves a batch, as `entry/listings/relocation.rs` describes, and is repeated until it changes nothing.
-//!   Withdrawn tickets and their sellers' gates move too. A ticket stays if the target has its seat.
+//!   Withdrawn tickets and their sellers' gates move too. A ticket stays if the target has its seat, and so do the rest
+//!   of its order, and of its listing if that has a rule.
 //! - `LiftMerge` lets the old show sell again, and moves nothing back. A seller who sends a sold ticket may correct it to
 //!   the show that it has come from, although it otherwise keeps the name of its event.
 //!

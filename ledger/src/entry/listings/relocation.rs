@@ -2,8 +2,11 @@
 //!
 //! Each ticket changes as if its seller had corrected it. Since version 12, the tickets of one order move in one batch,
 //! so that its buyer is told once, and so do the unsold tickets of one listing, so that its rule holds meanwhile.
+//! In a merge, a ticket whose seat the target has holds back the rest of its order, and of a listing with a rule.
 
-use crate::entities::{Door, Gate, Holding, ShowDetails, StockClass, Ticket};
+use std::collections::BTreeSet;
+
+use crate::entities::{Door, Gate, Holding, ShowDetails, Split, StockClass, Ticket};
 use crate::entry::{Entry, settle};
 use crate::event::News;
 use crate::id::{GateId, OrderId, ShowId, TicketId, UserId};
@@ -17,6 +20,8 @@ use crate::version::Feature;
 
 /// The number of moved tickets and gates at which a batch ends.
 const MOVED_MAX: usize = 32;
+/// The most tickets that are checked before one moves. Orders over several listings can form a longer chain.
+const BOUND_MAX: usize = 64;
 
 pub(crate) enum Destination {
     /// A later start, in milliseconds since the Unix epoch.
@@ -64,6 +69,7 @@ pub(crate) struct Relocated {
     /// Why the last ticket has stayed, of those that did.
     pub refusal: Option<Refusal>,
     deliveries: Vec<(OrderId, UserId)>,
+    staying: BTreeSet<TicketId>,
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -73,7 +79,7 @@ impl<S: Write> Entry<'_, S> {
         let mut batch = Relocated::default();
         for id in self.first_tickets(from, to)? {
             let Some(ticket) = self.relocate_ticket(id, (from, to), &mut batch)? else { continue };
-            for other in self.moving_with(id, &ticket)? {
+            for other in self.moving_with(id, &ticket, true)? {
                 self.relocate_ticket(other, (from, to), &mut batch)?;
             }
             if batch.moved >= MOVED_MAX {
@@ -97,8 +103,8 @@ impl<S: Write> Entry<'_, S> {
         Ok(tickets)
     }
 
-    /// Returns the tickets that belong into the batch of this one.
-    fn moving_with(&self, id: TicketId, ticket: &Ticket) -> Result<Vec<TicketId>, StoreError> {
+    /// Returns the tickets that belong into the batch of this one: those of its order, and perhaps of its listing.
+    fn moving_with(&self, id: TicketId, ticket: &Ticket, with_listing: bool) -> Result<Vec<TicketId>, StoreError> {
         let mut others = Vec::new();
         if !self.has(Feature::Listings) {
             return Ok(others);
@@ -108,10 +114,40 @@ impl<S: Write> Entry<'_, S> {
                 others.extend((self.ticket_required(line.ticket)?.holding == ticket.holding).then_some(line.ticket));
             }
         }
-        for other in ticket.listed_with(id).into_iter().filter(|_| ticket.is_unsold_loose()) {
+        for other in ticket.listed_with(id).into_iter().filter(|_| with_listing && ticket.is_unsold_loose()) {
             others.extend(self.ticket_required(other)?.is_unsold_loose().then_some(other));
         }
         Ok(others)
+    }
+
+    /// Returns whether a ticket has to stay because of its own seat, or that of a ticket which it is bound to.
+    fn is_held_back(
+        &mut self,
+        id: TicketId,
+        (from, to): (ShowId, &Destination),
+        batch: &mut Relocated,
+    ) -> Result<bool, StoreError> {
+        let (mut bound, mut seen) = (vec![id], BTreeSet::from([id]));
+        while !batch.staying.contains(&id)
+            && seen.len() - bound.len() < BOUND_MAX
+            && let Some(next) = bound.pop()
+        {
+            let mut ticket = self.ticket_required(next)?;
+            // A withdrawn ticket has no seat.
+            if ticket.withdrawn || !ticket.is_in_stock() || ticket.show != Some(from) {
+                continue;
+            }
+            if let Destination::Show(..) = to {
+                let others = self.moving_with(next, &ticket, ticket.split() != Split::Any)?;
+                bound.extend(others.into_iter().filter(|other| seen.insert(*other)));
+            }
+            to.describe(&mut ticket);
+            if let Err(obstacle) = settle(self.check_seat(ticket.seller, &ticket.details))? {
+                batch.refusal = Some(obstacle);
+                batch.staying.extend([id, next]);
+            }
+        }
+        Ok(batch.staying.contains(&id))
     }
 
     /// Returns the ticket if it has moved.
@@ -123,13 +159,7 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<Option<Ticket>, StoreError> {
         let moves = |it: &Ticket| it.is_in_stock() && it.show == Some(from) && to.scope().0.contains(&it.stock_class());
         let Some(mut ticket) = self.ticket_seen(id)?.filter(moves) else { return Ok(None) };
-        let mut moved = ticket.clone();
-        to.describe(&mut moved);
-        // A withdrawn ticket has no seat.
-        if !ticket.withdrawn
-            && let Err(obstacle) = settle(self.check_seat(ticket.seller, &moved.details))?
-        {
-            batch.refusal = Some(obstacle);
+        if self.is_held_back(id, (from, to), batch)? {
             return Ok(None);
         }
         if let Destination::Show(into, _) = to {
