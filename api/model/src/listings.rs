@@ -85,7 +85,7 @@ pub struct ListingView<'a> {
 
 /// The note and the face value of a ticket.
 #[serde_with::skip_serializing_none]
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 #[schema(as = Remarks)]
 #[serde(rename_all = "camelCase")]
 pub struct RemarksView<'a> {

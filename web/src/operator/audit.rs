@@ -37,7 +37,7 @@ const VERBS: [(&str, &str); 64] = [
     ("join_staff", "Joined the staff"),
     ("lift_merge", "Lifted the redirect of a merged event"),
     ("mark_sent", "Marked tickets as sent"),
-    ("merge_shows", "Merged the event into another"),
+    ("merge_shows", "Merged a duplicate event"),
     ("message_buyers", "Wrote to the buyers"),
     ("move_show", "Moved the event"),
     ("put_profile", "Changed the profile"),

@@ -105,6 +105,7 @@ impl OperatorLayout {
             "withdraw" => "The seller is told. A ticket that a buyer holds goes off sale when its lock ends.",
             "allow" => "The seller is told, and can put the tickets on sale again.",
             "merged" => "The events are merged, and the buyers of the tickets that have moved are told.",
+            "merging" => "The merge is not finished, because tickets are left in this event.",
             "lifted" => "The event has its own page again, and takes tickets.",
             _ => "",
         };

@@ -56,7 +56,7 @@ impl ListingPage {
     }
 
     fn has_withdrawn_any(&self) -> bool {
-        self.listing.tickets.iter().any(|ticket| ticket.withdrawn_by_operator)
+        self.listing.tickets.iter().any(|ticket| ticket.withdrawn_by_operator && !ticket.is_sold())
     }
 }
 

@@ -58,11 +58,11 @@ impl MergePage {
         })
     }
 
-    /// Returns a hash of the warnings that the operator confirms.
+    /// Returns the number of buyers whose tickets move, and a hash of the warnings. The operator confirms both.
     fn shown(&self) -> String {
         let close = self.deadlines.iter().map(|(ticket, _)| ticket.id.as_str());
         let staying = self.staying.iter().map(|(ticket, _)| ticket.id.as_str());
-        format!("{:016x}", xxh3_64(close.chain(["/"]).chain(staying).collect::<String>().as_bytes()))
+        format!("{}-{:016x}", self.buyers.0, xxh3_64(close.chain(["/"]).chain(staying).collect::<String>().as_bytes()))
     }
 }
 
@@ -92,7 +92,7 @@ pub async fn merge(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -
     let path = format!("/operator{}", now.show.path());
     match visit.api.post(format!("/api{path}/merge"), json!({ "into": now.into.id })).json::<MergeProgressView>().await
     {
-        Ok(progress) => done(&path, if progress.done { "merged" } else { "" }),
+        Ok(progress) => done(&path, if progress.tickets_left == 0 && progress.done { "merged" } else { "merging" }),
         Err(error) => open_shows::respond(&visit, &id, &uri, Some(error)).await,
     }
 }

@@ -51,7 +51,7 @@ impl ShowPage {
     }
 
     fn has_tickets_to_move(&self) -> bool {
-        self.tickets() > self.staying.len() as u64
+        self.tickets() > 0 && self.staying.is_empty()
     }
 }
 

@@ -11,6 +11,7 @@ use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_model::bank_transfers::{BankObstacleName, BankOfferView, PaymentRequestView};
 use holdfast_model::bookings::ReceiptView;
+use holdfast_model::listings::RemarksView;
 use holdfast_model::orders::lines::Counted;
 use holdfast_model::questions::KindName;
 use holdfast_model::whole_order::{OrderEmail, WholeOrder};
@@ -93,9 +94,10 @@ pub(super) struct OrderPage {
 /// A ticket in the rejection `ticket_changed`.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct ChangedTicket {
+struct ChangedTicket<T> {
     ticket_id: TicketId,
-    before: Unchanged,
+    before: T,
+    after: T,
 }
 
 impl OrderPage {
@@ -106,9 +108,15 @@ impl OrderPage {
 
     /// Marks the changed tickets that a rejection has reported. The order no longer has them.
     pub(super) fn mark_changes(&mut self, error: &PageError) {
-        for changed in error.member_as::<Vec<ChangedTicket>>("changes").unwrap_or_default() {
+        for changed in error.member_as::<Vec<ChangedTicket<Unchanged>>>("changes").unwrap_or_default() {
             if let Some(line) = self.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
                 line.was = Some(changed.before);
+            }
+        }
+        let remarks = error.member_as::<Vec<ChangedTicket<RemarksView<'static>>>>("changes").unwrap_or_default();
+        for changed in remarks.into_iter().filter(|changed| changed.before != changed.after) {
+            if let Some(line) = self.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
+                line.remarks_were = Some(changed.before);
             }
         }
     }

@@ -40,6 +40,8 @@ struct TicketPage {
     /// It is a free seat that needs a code, or may have a better price on its event's page.
     has_price_rules: bool,
     together: Together,
+    /// The path of the event into which its own was merged, if it has stayed behind unsold.
+    merged_into: Option<String>,
     /// The visitor's own order that holds or has bought it.
     order: Option<Order>,
     place: Option<Place>,
@@ -95,6 +97,12 @@ async fn has_price_rules(visit: &Visit, ticket: &Ticket) -> bool {
     category.is_none_or(|category| !category.sells_standard() || category.open_prices().any(|named| named.has_rules()))
 }
 
+async fn merged_into(visit: &Visit, ticket: &Ticket) -> Option<String> {
+    let show =
+        ticket.seat.show_id.filter(|_| visit.is_raised && ticket.is_on_sale() && ticket.category_id.is_none())?;
+    Some(format!("/shows/{}", visit.api.show_uncounted(show).await.ok()?.merged_into_id?))
+}
+
 async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> Result<TicketPage, PageError> {
     let path = format!("/api/tickets/{}", encoded(id));
     let ticket: Ticket = read_or_stale(&visit.api, &path, &[]).await?.json()?;
@@ -119,6 +127,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
         chrome: Chrome::new(visit, "home"),
         has_price_rules,
         together: Together::of(visit, &ticket).await,
+        merged_into: merged_into(visit, &ticket).await,
         ticket,
         alert,
         notice,

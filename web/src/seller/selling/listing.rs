@@ -66,8 +66,14 @@ impl ListingPage {
         self.listing.tickets.iter().any(|ticket| ticket.can_be_priced() && !ticket.withdrawn_by_operator)
     }
 
+    /// Returns the names of the tickets that a relisting puts on sale.
+    fn relisted(&self) -> Vec<String> {
+        let comes_back = |it: &&Ticket| it.is_withdrawn() && !it.withdrawn_by_operator && !it.refunded;
+        self.listing.tickets.iter().filter(comes_back).map(Ticket::short_name).collect()
+    }
+
     fn can_relist(&self) -> bool {
-        self.listing.tickets.iter().any(|it: &Ticket| it.is_withdrawn() && !it.withdrawn_by_operator && !it.refunded)
+        !self.relisted().is_empty()
     }
 
     fn done(&self, what: &str) -> Response {

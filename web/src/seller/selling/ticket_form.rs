@@ -347,7 +347,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     let ticket = own(&visit, &id).await?;
     let edits = form.edits(&form_state_of(&ticket));
     let form = &edits.form;
-    let (price, body) = match edits.check().and_then(|()| typed(&visit, form, Some(&ticket))) {
+    let (price, mut body) = match edits.check().and_then(|()| typed(&visit, form, Some(&ticket))) {
         Ok(typed) => typed,
         Err(error) => {
             return TicketFormPage::refused(&visit, form, &error, Some(ticket)).respond(&visit, error.status).await;
@@ -357,6 +357,11 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     if let Some(price_text) = PriceText::question(form, price, usual.as_slice()).filter(|_| !visit.api.is_barred()) {
         let shown = TicketFormPage { price_text, ..TicketFormPage::new(&visit, form.form_state(), Some(ticket)) };
         return shown.respond(&visit, StatusCode::OK).await;
+    }
+    // A title that only repeats the event's name follows it, as it does in a merge.
+    let repeats_event = !edits.has("title") && ticket.seat.event_name.as_deref() == Some(ticket.title.as_str());
+    if visit.is_raised && repeats_event && !form.get("eventName").is_empty() {
+        body.insert("title".into(), json!(form.get("eventName")));
     }
     let path = format!("/api/tickets/{}", encoded(&id));
     match visit.api.put(path, Value::Object(body)).matching(ticket.version).send().await {

@@ -163,9 +163,9 @@ async fn render(
     }
     // The opening may have been postponed beyond the cookie's end.
     let renewed = signed.zip(shown.opening.as_ref());
-    if let Some(renewed) = renewed.and_then(|(token, at)| {
-        room_cookie(&visit.pages.app, shown.room.show_id, token, at.left_s * 1_000)
-    }) {
+    if let Some(renewed) =
+        renewed.and_then(|(token, at)| room_cookie(&visit.pages.app, shown.room.show_id, token, at.left_s * 1_000))
+    {
         response.headers_mut().append(header::SET_COOKIE, renewed);
     }
     Ok(response)

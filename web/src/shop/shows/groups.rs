@@ -30,7 +30,7 @@ impl Group {
     pub fn place(&self) -> String {
         let (first, last) = (self.first(), &self.tickets[self.tickets.len() - 1]);
         match (seat_number(first), &last.seat.seat) {
-            (Some(_), _) if !self.is_adjacent() => self.scattered_places(),
+            _ if self.is_scattered() => self.scattered_places(),
             (Some(_), Some(other)) if self.tickets.len() > 1 => {
                 let range = format!("{}–{other}", first.seat.seat.as_deref().unwrap_or_default());
                 display::seats(
@@ -44,11 +44,13 @@ impl Group {
         }
     }
 
-    fn is_adjacent(&self) -> bool {
-        self.tickets.windows(2).all(|pair| {
+    /// Returns whether it has numbered seats that are not next to each other.
+    pub fn is_scattered(&self) -> bool {
+        let is_adjacent = |pair: &[Ticket]| {
             let next = seat_number(&pair[0]).map(|(letters, number)| (letters, number.saturating_add(1)));
             is_same_row(&pair[0], &pair[1]) && next == seat_number(&pair[1])
-        })
+        };
+        seat_number(self.first()).is_some() && !self.tickets.windows(2).all(is_adjacent)
     }
 
     /// Names each seat of a listing whose seats do not follow each other.

@@ -54,6 +54,11 @@ impl HeldTickets {
         self.own.get(&ticket.id)
     }
 
+    /// Returns whether they were all listed together with others, so that none has a line.
+    pub fn has_no_lines(&self) -> bool {
+        !self.tickets.is_empty() && self.tickets.iter().all(|ticket| ticket.listing.is_some())
+    }
+
     /// Returns whether buyers hold more tickets than these.
     pub fn has_more(&self) -> bool {
         self.all > Count(self.tickets.len() as u64)

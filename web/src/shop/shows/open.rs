@@ -144,9 +144,7 @@ pub struct OpenPage {
 impl OpenPage {
     fn quantities(&self) -> Vec<(usize, bool)> {
         let mut all = quantities(self.wanted, TOGETHER_MAX);
-        all.retain(|(size, is_wanted)| {
-            *is_wanted || self.stock.sizes.as_ref().is_none_or(|sizes| sizes.contains(size))
-        });
+        all.retain(|(size, _)| self.stock.sizes.as_ref().is_none_or(|sizes| sizes.contains(size)));
         all
     }
 

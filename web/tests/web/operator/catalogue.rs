@@ -63,7 +63,7 @@ async fn an_operator_gives_an_open_show_its_pictures() {
 #[tokio::test(start_paused = true)]
 async fn an_operator_merges_a_duplicate_and_lifts_the_redirect() {
     let (operator, (seller, mut api)) = (Browser::operator().await, Browser::with_client().await);
-    let (_, old) = listed(&mut api, "any", seats("Metalica Live", &[1, 2])).await;
+    let (left, old) = listed(&mut api, "any", seats("Metalica Live", &[1, 2])).await;
     let (_, target) = listed(&mut api, "any", seats("Metallica Live", &[3])).await;
     let (page, desk) = (format!("/shows/{old}"), format!("/operator/shows/{old}"));
     let (merge, preview) = (format!("{desk}/merge"), format!("{desk}/merge?into={target}"));
@@ -77,8 +77,9 @@ async fn an_operator_merges_a_duplicate_and_lifts_the_redirect() {
     let (rival, _) = listed(&mut Client::new().await, "any", seats("Metallica Live", &[2])).await;
     let again = operator.answer(shown, &merge, &[]).await.is(409).has("Nothing was done").has(&rival[0]);
     operator.answer(again, &merge, &[]).await.is(303);
-    operator.get(&desk).await.has("cannot be bought: 1").has(&rival[0]).has_not("Not all tickets have moved");
+    operator.get(&desk).await.has("still here: 1").has(&rival[0]).has_not("Not all tickets have moved");
     assert_eq!(Browser::new().get(&page).await.is(303).location, format!("/shows/{target}?moved=true"));
+    Browser::new().get(&format!("/tickets/{}", left[1])).await.has("Nobody can buy this ticket").has_not("id=\"buy\"");
     for seats in ["7", "7-8"] {
         let fields = [("row", "C"), ("seat", seats), ("price", "20"), ("delivery", "code"), ("said", "USD 20.00")];
         form.send(&seller, &fields).await.is(409).has("was merged into another").has(&format!("show={target}"));

@@ -75,9 +75,10 @@ async fn buyers_are_offered_only_what_they_can_buy() {
     buyer.get(&order).await.has("3 × $20.00 · &#60;b&#62;Pillar · Face value $25.00");
     let other = Browser::signed_up().await.0;
     other.get(&ticket).await.has("have no line").has_not("/join");
-    other.get(&page).await.has("No line").has_not("/join");
+    other.get(&page).await.has("come back then").has_not("Wait in line").has_not("/join");
     seller.put(&format!("/api{ticket}/listing"), json!({"note": "No view"})).await.is(200);
     buyer.get(&order).await.has("You chose").has("Pillar").has("No view");
+    buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(409).has("Pillar").has("No view");
 }
 
 #[tokio::test(start_paused = true)]
