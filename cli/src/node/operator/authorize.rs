@@ -40,7 +40,7 @@ impl Access {
     /// Returns why a request is rejected, if it is.
     fn objection(&self, request: &Request) -> Option<&'static str> {
         match request.extensions().get::<Principal>().map(|principal| principal.who) {
-            None if request.headers().contains_key(header::ORIGIN) => Some("web pages cannot use this listener"),
+            None if is_from_page(request) => Some("web pages cannot use this listener"),
             None if self.is_on_loopback && !self.is_addressed_by(request) => {
                 Some("without TLS, reach this listener by its address or as localhost")
             }
@@ -62,6 +62,13 @@ impl Access {
         let mut names = ["localhost"].into_iter().chain(self.own_name.as_deref());
         host.parse::<IpAddr>().is_ok() || names.any(|name| name.eq_ignore_ascii_case(host))
     }
+}
+
+/// Returns whether a web page may have sent the request. No browser names the host's own origin in a `GET`.
+fn is_from_page(request: &Request) -> bool {
+    let Some(origin) = request.headers().get(header::ORIGIN) else { return false };
+    let own = request.headers().get(header::HOST).map(|host| ["http://".as_bytes(), host.as_bytes()].concat());
+    request.method() != Method::GET || own.as_deref() != Some(origin.as_bytes())
 }
 
 async fn require_operator(State(access): State<Access>, request: Request, next: Next) -> Response {
@@ -96,5 +103,16 @@ mod tests {
         let insecure = Access { is_on_loopback: false, own_name: None };
         assert!(serves(&insecure, &[("host", "node-1:5000")]));
         assert!(!serves(&insecure, &[("host", "other.example:5000"), ("origin", "null")]));
+    }
+
+    #[test]
+    fn a_program_may_name_the_listeners_origin_only_in_a_read() {
+        let is_page = |method, origin| {
+            let request = Request::builder().method(method).header("host", "127.0.0.1:5000").header("origin", origin);
+            is_from_page(&request.body(Body::empty()).unwrap())
+        };
+        assert!(!is_page(Method::GET, "http://127.0.0.1:5000"));
+        assert!(is_page(Method::GET, "http://127.0.0.1:3000"));
+        assert!(is_page(Method::POST, "http://127.0.0.1:5000"));
     }
 }
