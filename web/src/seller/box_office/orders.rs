@@ -33,6 +33,8 @@ struct OrdersPage {
     is_cut: bool,
     /// It has left some dates out.
     lacks_dates: bool,
+    /// The page of the matching bank transfers, if they are more than this one lists.
+    more_transfers: Option<String>,
     search: String,
     only_due: bool,
     orders: Vec<Order>,
@@ -49,6 +51,7 @@ impl OrdersPage {
             dates,
             is_cut,
             lacks_dates: false,
+            more_transfers: None,
             search,
             only_due,
             orders,
@@ -65,7 +68,8 @@ impl OrdersPage {
     async fn add_bank_transfers(&mut self, visit: &Visit) -> Result<(), PageError> {
         let asked = query(&[("q", &self.search), ("limit", ROWS)]);
         let response = visit.api.get(format!("/api/organisers/me/bank-transfers{asked}")).uncounted().send().await?;
-        self.is_cut |= response.next_cursor().is_some();
+        let all = format!("/sell/bank-transfers{}", query(&[("q", &self.search)]));
+        self.more_transfers = response.next_cursor().map(|_| visit.named(&all));
         self.add(response.json::<Vec<Order>>()?);
         Ok(())
     }

@@ -10,7 +10,7 @@ use holdfast_ledger::entities::{Policy, Roles};
 use holdfast_ledger::event::EventBody;
 use holdfast_ledger::id::{Id, OrderId};
 use holdfast_ledger::query;
-use holdfast_testkit::client::Client;
+use holdfast_testkit::client::{Client, new_email};
 use holdfast_testkit::gates::{Gate, tonight};
 use holdfast_testkit::pseudo::{html_text, pdf_text};
 use holdfast_testkit::shows::Show;
@@ -394,4 +394,20 @@ async fn the_forms_set_the_permission_the_account_and_the_terms() {
     copy.has("name=\"bankTransfer\" value=\"yes\" checked");
     owner.submit(&edit, &edit, &form("", "14")).await.is(303);
     assert_eq!(club.show.organiser.get(&path).await.body["bankTransfer"], Value::Null);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_search_for_orders_leads_to_all_waiting_ones_whose_names_staff_correct() {
+    let mut club = Club::open(true, 100).await;
+    let floor = club.show.category(json!({"name": "Floor", "price": 20, "capacity": 60})).await;
+    let mut orders = Vec::new();
+    for _ in 0..51 {
+        let hold = json!({"categoryId": floor, "quantity": 1, "hold": true, "name": "Hill", "email": new_email()});
+        let order = format!("/orders/{}", club.show.send("POST", "/issue", hold).await.is(201).id());
+        club.show.organiser.post(&format!("/api{order}/bank-transfer"), json!({})).await.is(200);
+        orders.push(order);
+    }
+    club.owner.get("/sell/orders?q=hill").await.has_not(&orders[0]).has("href=\"/sell/bank-transfers?q=hill");
+    club.press(&orders[0], "name", &[("name", "Dale School")]).await.is(303);
+    club.owner.get("/sell/orders?q=dale").await.has(&orders[0]).has_not("Search all bank transfers");
 }
