@@ -14,7 +14,7 @@ use serde_json::json;
 
 use super::discount_form::{self, DiscountForm};
 use super::discounts::{API, go_to_saved, has_ended, is_for, own_show, reduction};
-use crate::client::api::encoded;
+use crate::client::api::{encoded, parameter, query};
 use crate::client::error::PageError;
 use crate::seller::csv_file::{self, CsvRows};
 use crate::ui::chrome::{Chrome, ok, page};
@@ -23,8 +23,7 @@ use crate::ui::money::Grouped;
 use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
-/// The page lists so many codes. The file has all.
-const CODES_SHOWN_MAX: usize = 50;
+const CODES_PER_PAGE: usize = 50;
 
 #[derive(Template)]
 #[template(path = "sell_discount.html")]
@@ -32,6 +31,10 @@ struct DiscountPage {
     chrome: Chrome,
     show: Show,
     discount: DiscountView,
+    /// Only the codes that contain this are listed.
+    search: String,
+    /// The number of those before this page.
+    after: usize,
     /// The form that was rejected.
     form_state: FormState,
     notice: &'static str,
@@ -41,7 +44,37 @@ struct DiscountPage {
 impl DiscountPage {
     fn new(visit: &Visit, show: Show, discount: DiscountView) -> DiscountPage {
         let (chrome, form_state) = (Chrome::new(visit, "sell"), FormState::default());
-        DiscountPage { chrome, show, discount, form_state, notice: "", key: fresh_key() }
+        DiscountPage {
+            chrome,
+            show,
+            discount,
+            search: String::new(),
+            after: 0,
+            form_state,
+            notice: "",
+            key: fresh_key(),
+        }
+    }
+
+    fn found_codes(&self) -> impl Iterator<Item = &CodeView> {
+        let search = normalised(&self.search);
+        self.discount.codes.iter().filter(move |code| normalised(&code.code).contains(search.as_str()))
+    }
+
+    fn listed_codes(&self) -> Vec<&CodeView> {
+        self.found_codes().skip(self.after).take(CODES_PER_PAGE).collect()
+    }
+
+    /// Returns whether the page may lack some of the codes.
+    fn is_part(&self) -> bool {
+        self.discount.codes.len() > CODES_PER_PAGE || !self.search.is_empty() || self.after > 0
+    }
+
+    /// Returns the query of the next page of codes.
+    fn next(&self) -> Option<String> {
+        let end = self.after.saturating_add(CODES_PER_PAGE);
+        let after = end.to_string();
+        (end < self.found_codes().count()).then(|| query(&[("q", self.search.as_str()), ("after", after.as_str())]))
     }
 
     fn is_here(&self) -> bool {
@@ -70,6 +103,10 @@ impl DiscountPage {
             (None, _) => "all your events",
             (Some(_), None) => "all dates of this event",
             (Some(_), Some(_)) => "another event, or one that you have deleted",
+        };
+        let events = match self.other_currency() {
+            Some(currency) => format!("{events} with prices in {currency}"),
+            None => events.to_string(),
         };
         match discount.categories.as_slice() {
             [] => format!("For {events}."),
@@ -125,8 +162,10 @@ impl DiscountPage {
 pub async fn show(visit: Visit, Path((show, id)): Path<(String, String)>, uri: Uri) -> Result<Response, PageError> {
     let show = own_show(&visit, &show).await?;
     let discount = visit.api.get(format!("{API}/{}", encoded(&id))).json().await?;
-    let notice = if uri.query() == Some("done=saved") { "The discount is saved." } else { "" };
-    ok(&DiscountPage { notice, ..DiscountPage::new(&visit, show, discount) })
+    let search = parameter(&uri, "q").trim().to_string();
+    let after: usize = parameter(&uri, "after").parse().unwrap_or_default();
+    let notice = if parameter(&uri, "done") == "saved" { "The discount is saved." } else { "" };
+    ok(&DiscountPage { search, after, notice, ..DiscountPage::new(&visit, show, discount) })
 }
 
 /// `POST /sell/shows/{id}/discounts/{discount}`
@@ -144,17 +183,23 @@ pub async fn change(visit: Visit, Path((show, id)): Path<(String, String)>, form
         _ => sent.change(&show, &discount, &edits).map(|body| visit.api.patch(path, body)),
     };
     let saved = match request {
-        Ok(request) => request.json().await,
+        Ok(request) => request.json::<DiscountView>().await,
         Err(error) => Err(error),
     };
     match saved {
-        Ok(discount) => Ok(go_to_saved(&show, &discount)),
+        Ok(saved) => Ok(go_to_saved(&show, &saved, first_changed(&discount.codes, &saved.codes))),
         Err(error) if error.is_correctable() => {
             let shown = DiscountPage::new(&visit, show, discount);
             page(error.status, &DiscountPage { form_state: sent.rejected(error), ..shown })
         }
         Err(error) => Err(error),
     }
+}
+
+/// Returns the position of the first code that was added, ended or revived, if the first page lacks it.
+fn first_changed(before: &[CodeView], after: &[CodeView]) -> Option<usize> {
+    let same = before.iter().zip(after).take_while(|(was, is)| was.ended == is.ended).count();
+    (CODES_PER_PAGE..after.len()).contains(&same).then_some(same)
 }
 
 /// The rows of a discount's file. It has the address of the show's page.

@@ -4,6 +4,7 @@
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
+use holdfast_ledger::identity::normalised;
 use holdfast_model::discounts::DiscountView;
 use http::Uri;
 use serde::Deserialize;
@@ -84,8 +85,11 @@ pub fn reduction(discount: &DiscountView) -> String {
     format!("{off} off")
 }
 
-pub fn go_to_saved(show: &Show, discount: &DiscountView) -> Response {
-    go(&format!("/sell{}/discounts/{}?done=saved", show.path(), discount.id))
+/// Leads to a discount's page, whose codes begin at the position `first_code`.
+pub fn go_to_saved(show: &Show, discount: &DiscountView, first_code: Option<usize>) -> Response {
+    let after = first_code.map(|position| position.to_string()).unwrap_or_default();
+    let asked = query(&[("done", "saved"), ("after", after.as_str())]);
+    go(&format!("/sell{}/discounts/{}{asked}", show.path(), discount.id))
 }
 
 impl DiscountsPage {
@@ -109,6 +113,13 @@ impl DiscountsPage {
             form_state: FormState::default(),
             key: fresh_key(),
         })
+    }
+
+    /// Returns the query for a discount's page, which shows the code by which the search has found it.
+    fn code_query(&self, discount: &DiscountView) -> String {
+        let name = normalised(&discount.name);
+        let is_by_name = self.search.split_whitespace().all(|word| name.contains(normalised(word).as_str()));
+        if is_by_name { String::new() } else { query(&[("q", self.search.trim())]) }
     }
 
     fn category_names(&self) -> Vec<&str> {
@@ -135,7 +146,7 @@ async fn create(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Resp
         Err(error) => Err(error),
     };
     match saved {
-        Ok(discount) => Ok(go_to_saved(&show, &discount)),
+        Ok(discount) => Ok(go_to_saved(&show, &discount, None)),
         Err(error) if error.is_correctable() => {
             let shown = DiscountsPage::read(&visit, show, DiscountsQuery::default()).await?;
             page(error.status, &DiscountsPage { is_form_open: true, form_state: sent.rejected(error), ..shown })

@@ -251,3 +251,20 @@ async fn an_old_discount_is_found_on_a_later_page_and_by_its_name_or_code() {
     }
     office.get(&format!("{editor}?q=lark")).await.has("No discount was found");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_late_code_of_a_long_discount_is_found_and_shown_after_its_end() {
+    let (office, mut show, _) = conference().await;
+    let codes: Vec<String> = (0..120).map(|number| format!("G{number}X")).collect();
+    let id = show.organiser.post(DISCOUNTS, json!({"name": "Guests", "percent": 5, "codes": codes})).await.is(201).id();
+    let editor = format!("/sell{}/discounts", page(&show));
+    let own_page = format!("{editor}/{id}");
+    let first = office.get(&own_page).await.has("G49X").has_not("G50X");
+    office.get(&first.after("rel=\"next\" href=\"")).await.has("G50X").has_not("G49X");
+    office.get(&format!("{editor}?q=g110x")).await.has(&format!("{own_page}?q=g110x"));
+    office.get(&format!("{own_page}?q=g110")).await.has("G110X").has_not("G111X");
+    let ended = format!("ended{id}");
+    let typed = [("do", "end-codes"), (ended.as_str(), "G110X")];
+    let saved = office.submit(&own_page, &own_page, &typed).await.is(303).location;
+    office.get(&saved).await.has("<s><code>G110X</code></s>");
+}
