@@ -488,9 +488,10 @@ export interface UserCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
@@ -514,9 +515,10 @@ export interface UserUpdated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
@@ -540,9 +542,10 @@ export interface UserBanned {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
@@ -741,9 +744,10 @@ export interface UserApiKeyCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
@@ -1123,9 +1127,10 @@ export interface UserSalesSummarised {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
@@ -1204,9 +1209,10 @@ export interface UserTicketsRequested {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
@@ -1347,9 +1353,10 @@ export interface UserTicketsMoved {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
@@ -1373,9 +1380,10 @@ export interface UserResaleOffered {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
@@ -1462,9 +1470,10 @@ export interface UserNotified {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand' | 'bank_account_changed' | 'order_resent' | 'delivery_merged' | 'tickets_withdrawn' | 'tickets_allowed';
     orderId?: string;
     payoutId?: string;
+    ticketId?: string;
   };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
