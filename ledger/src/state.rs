@@ -2,10 +2,11 @@
 //!
 //! `apply.rs` applies entries, and `rows.rs` writes and hashes rows.
 
+use std::collections::BTreeSet;
+
 use crate::entities::{Deployment, PreferredLeaders, Quotas, ShopSettings};
 #[cfg(feature = "planted")]
 use crate::planted::{Bug, at_work};
-use crate::query::NewWords;
 use crate::storage::event_row::Front;
 use crate::storage::row_chunks::RowChunks;
 use crate::storage::store::{Read, StoreError};
@@ -77,6 +78,14 @@ pub(crate) struct Fronts {
     pub pay_by_ms: Option<u64>,
     /// Whether older rows still wait for the indexes of version 12. Always exact.
     pub is_filling: bool,
+}
+
+/// The words in the names of organisers that were written since some entry.
+#[derive(Debug, Default)]
+pub struct NewWords {
+    /// The log index of that entry. Once it changes, a reader collects the stored words again.
+    pub since: u64,
+    pub words: BTreeSet<String>,
 }
 
 impl<S: Read> State<S> {

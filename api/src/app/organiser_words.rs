@@ -15,7 +15,7 @@ const WORDS_MAX: usize = 10_000;
 pub struct OrganiserWords(Mutex<Option<Stored>>);
 
 struct Stored {
-    /// The start of the state's [new words](query::NewWords), which complete these.
+    /// The start of the state's [new words](holdfast_ledger::state::NewWords), which complete these.
     since: u64,
     words: BTreeSet<String>,
 }

@@ -31,6 +31,7 @@ mod import_key;
 mod journal;
 mod keys;
 mod language;
+mod listed_ticket;
 mod listings;
 mod money_back;
 mod order;

@@ -76,7 +76,9 @@ pub struct AnswerCount {
 /// Returns the counts of a show's choices and ticks, without those of 0. They need [`State::is_filled`].
 pub fn answer_counts<S: Read>(state: &State<S>, id: ShowId) -> Result<Vec<AnswerCount>, StoreError> {
     let mut counts = Vec::new();
-    for question in super::show(state, id)?.iter().filter(|show| !show.is_cancelled()).flat_map(counted_questions) {
+    for question in
+        super::shows::show(state, id)?.iter().filter(|show| !show.is_cancelled()).flat_map(counted_questions)
+    {
         let prefix = question_prefix(id, question);
         for key in state.keys(Table::AnswerCounts, &prefix, usize::MAX)? {
             let value = String::from_utf8_lossy(&key[prefix.len()..]).into();

@@ -1,10 +1,11 @@
 //! Queries about bank transfers. Empty below version 11 of the cluster.
 
 use super::bookings::{BookingRecord, customer};
+use super::organisers::profile;
 use super::pages::{Cursor, List, Page, id_at_end, step};
 use super::show_orders::OrderSearch;
+use super::shows::show;
 use super::tickets::ticket_required;
-use super::{profile, show};
 use crate::entities::{BankAccount, BankOffer, CustomerLine, Order, Profile, Sale, Ticket, User};
 use crate::entry::bookings::booked_order::expected_sale;
 use crate::id::{OrderId, UserId};
@@ -72,7 +73,8 @@ pub fn bank_transfer_of<S: Read>(
     organiser: UserId,
     id: OrderId,
 ) -> Result<Option<Order>, StoreError> {
-    Ok(super::order(state, id)?.filter(|order| order.bank_transfer().is_some_and(|it| it.organiser == organiser)))
+    Ok(super::orders::order(state, id)?
+        .filter(|order| order.bank_transfer().is_some_and(|it| it.organiser == organiser)))
 }
 
 /// Returns a step of an organiser's bank transfers that are awaited or have to be repaid, the oldest first.

@@ -31,7 +31,7 @@ pub fn tills<S: Read>(
     limit: usize,
 ) -> Result<Page<TillRow>, StoreError> {
     let (table, of_show) = match dates {
-        Dates::Show(show) => (Table::Tills, super::show(state, show)?.map(|show| show.currency)),
+        Dates::Show(show) => (Table::Tills, super::shows::show(state, show)?.map(|show| show.currency)),
         Dates::Organiser(_) => (Table::OrganiserTills, None),
     };
     let owner = dates.owner();

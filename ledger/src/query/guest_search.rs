@@ -105,7 +105,7 @@ impl GuestSearch {
         holder: UserId,
         has_names: bool,
     ) -> Result<Option<String>, StoreError> {
-        let email = super::personal(state, holder)?.map(|personal| personal.email).unwrap_or_default();
+        let email = super::accounts::personal(state, holder)?.map(|personal| personal.email).unwrap_or_default();
         let address = match &self.whole_address {
             None => comparable(&email),
             Some((whole, text)) if email.eq_ignore_ascii_case(whole) => text.clone(),

@@ -84,12 +84,12 @@ pub fn seats_labelled<S: Read>(
     show: ShowId,
     wanted: &[(String, String)],
 ) -> Result<Option<Vec<LabelledSeat>>, StoreError> {
-    let Some(first) = super::segments(state, show, None, None, 1)?.rows.pop() else { return Ok(None) };
+    let Some(first) = super::seating::segments(state, show, None, None, 1)?.rows.pop() else { return Ok(None) };
     let SectionNames(sections) = state.row(Table::SectionNames, show.as_bytes())?.unwrap_or_default();
     if !sections.contains(&first.seats.section) || sections.len() * wanted.len() > PAGE_SCAN_MAX {
         return Ok(None);
     }
-    let (row_of_show, mut found) = (super::show(state, show)?, Vec::<LabelledSeat>::new());
+    let (row_of_show, mut found) = (super::shows::show(state, show)?, Vec::<LabelledSeat>::new());
     for (row, label) in wanted {
         for section in &sections {
             for id in state.tickets_at_seat(show, &digest(&[section, row, label]), PAGE_SCAN_MAX)? {

@@ -116,7 +116,7 @@ pub use operators::{
     payments_troubled, users_by_email,
 };
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
-pub use organiser_words::{NamesIn, NewWords, new_organiser_words, organiser_names};
+pub use organiser_words::{NamesIn, new_organiser_words, organiser_names};
 pub use organisers::{
     Organisers, door_of_user, issues_for_approved, may, memberships, organiser_logo, organiser_logo_file, organisers,
     permit, profile, seller_of, staff, staff_member, test_email, workplace,

@@ -9,19 +9,11 @@ use super::pages::{Cursor, List, Page, page};
 use crate::entities::{Profile, Show};
 use crate::identity::words;
 use crate::limits::PAGE_ROWS_MAX;
-use crate::state::State;
+use crate::state::{NewWords, State};
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
 const NEW_WORDS_MAX: usize = 1_000;
-
-/// The words in the names that were written since some entry.
-#[derive(Debug, Default)]
-pub struct NewWords {
-    /// The log index of that entry. Once it changes, a reader collects the stored words again.
-    pub since: u64,
-    pub words: BTreeSet<String>,
-}
 
 impl<S> State<S> {
     /// Remembers the words of a profile's name, or of the name under which a show is presented.

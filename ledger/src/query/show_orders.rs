@@ -53,7 +53,7 @@ impl Dates {
 
     fn organiser<S: Read>(self, state: &State<S>) -> Result<UserId, StoreError> {
         Ok(match self {
-            Dates::Show(show) => super::show(state, show)?.and_then(|show| show.organiser).unwrap_or_default(),
+            Dates::Show(show) => super::shows::show(state, show)?.and_then(|show| show.organiser).unwrap_or_default(),
             Dates::Organiser(organiser) => organiser,
         })
     }
@@ -176,7 +176,7 @@ pub fn order_of_show<S: Read>(
     dates: impl Into<Dates>,
     id: OrderId,
 ) -> Result<Option<Order>, StoreError> {
-    match super::order(state, id)?.filter(|order| order.is_sold() || order.waits_for_staff()) {
+    match super::orders::order(state, id)?.filter(|order| order.is_sold() || order.waits_for_staff()) {
         Some(order) if dates.into().concern(state, &order)? => Ok(Some(order)),
         _ => Ok(None),
     }
@@ -237,7 +237,7 @@ pub fn orders_of_show<S: Read>(
     limit: usize,
 ) -> Result<Page<(OrderId, Order)>, StoreError> {
     let may_have_names = match search.dates {
-        Dates::Show(show) => super::show(state, show)?.is_some_and(|show| show.tagged.questions.is_some()),
+        Dates::Show(show) => super::shows::show(state, show)?.is_some_and(|show| show.tagged.questions.is_some()),
         Dates::Organiser(_) => true,
     };
     let found = |id| {

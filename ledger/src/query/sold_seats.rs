@@ -115,7 +115,7 @@ pub fn orders_at_seat_of_organiser<S: Read>(
     let Page { rows, next } = step_between(state, &list, bounds, after, limit, |key| {
         let mut orders = Vec::new();
         for id in orders_at_seat(state, ShowId(id_at_end(list.table, key)?), typed)? {
-            orders.extend(super::order_of_show(state, organiser, id)?.map(|order| (id, order)));
+            orders.extend(super::show_orders::order_of_show(state, organiser, id)?.map(|order| (id, order)));
         }
         Ok(Some(orders).filter(|orders| !orders.is_empty()))
     })?;

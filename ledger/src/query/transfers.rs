@@ -29,7 +29,7 @@ fn purchase<S: Read>(state: &State<S>, id: TicketId, order: Option<OrderId>) -> 
     let mut shows = LastShow::default();
     let Some(ticket) = shows.ticket(state, id)? else { return Ok(None) };
     let Some(order_id) = order.or(ticket.bought_by()) else { return Ok(None) };
-    let Some(order) = super::order(state, order_id)? else { return Ok(None) };
+    let Some(order) = super::orders::order(state, order_id)? else { return Ok(None) };
     with_show(state, &mut shows, (id, ticket), (order_id, order)).map(Some)
 }
 
@@ -142,7 +142,7 @@ pub fn held_of_order<S: Read>(
     order: OrderId,
     now_ms: u64,
 ) -> Result<Option<HeldTickets>, StoreError> {
-    let Some(row) = super::order(state, order)? else { return Ok(None) };
+    let Some(row) = super::orders::order(state, order)? else { return Ok(None) };
     let (mut tickets, mut shows) = (Vec::new(), LastShow::default());
     if row.status == OrderStatus::Complete {
         for (line, refundable_minor) in row.lines.iter().zip(state.refundable_lines(order, &row)?) {
@@ -197,7 +197,7 @@ pub fn resale_offers<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(TicketId, Ticket)>, StoreError> {
-    let row = super::show(state, show)?;
+    let row = super::shows::show(state, show)?;
     let list = List { table: Table::ResaleOffers, prefix: show.as_bytes(), order: Direction::Ascending };
     page(state, &list, after, limit, |key| {
         let id = TicketId(id_at_end(list.table, key)?);

@@ -28,7 +28,7 @@ mod tickets;
 pub mod transcode;
 mod venue_map;
 mod view;
-mod visibility;
+pub mod visibility;
 mod waiting_list;
 
 pub use details::{Detailed, show};

@@ -24,7 +24,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
-use crate::routes::shows::visible_ticket;
+use crate::routes::shows::visibility::visible_ticket;
 use crate::wire::error::code_groups::{FACE_VALUES, OUT_OF_STOCK, PRICES};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, path_id, request};

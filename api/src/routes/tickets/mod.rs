@@ -333,7 +333,7 @@ pub async fn show(
         let ticket = match identity {
             // An email names the price of its reader's ticket.
             Identity::Service(_) => query::ticket(state, id)?,
-            _ => super::shows::visible_ticket(state, id, identity.caller())?,
+            _ => super::shows::visibility::visible_ticket(state, id, identity.caller())?,
         };
         let Some(ticket) = ticket else { return Ok(None) };
         let held_until_ms = query::held_until_ms(state, &ticket)?;
