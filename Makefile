@@ -90,8 +90,9 @@ dev: export CARGO_INCREMENTAL := 0
 dev: build
 	"$(PROGRAM)" dev --sample-shows
 
+# It has the ledger of the tests, so `make test` does not compile our crates again.
 build: setup
-	$(QUICK_ENV) cargo build --locked -p holdfast -p holdfast-features
+	$(QUICK_ENV) cargo build --locked -p holdfast -p holdfast-features -F holdfast-ledger/next-version
 
 # Prints the variables for cargo and rust-analyzer, with which they do not compile RocksDB again: eval "$(make env)"
 env:

@@ -355,8 +355,10 @@ fn libraries_are_compiled_with_one_set_of_features() {
     let shared = libraries("--workspace --edges normal,build,dev");
     let tests =
         ["raft", "events", "api", "services"].map(|name| format!("-p holdfast-{name} --edges normal,build,dev"));
-    for selection in tests.iter().map(String::as_str).chain(["-p holdfast --edges normal,build"]) {
-        let compiled = libraries(&format!("-p holdfast-features {selection}"));
+    let selected = tests.iter().map(String::as_str).chain(["-p holdfast --edges normal,build"]);
+    let plain_cargo = ["--edges normal,build", "--edges normal,build,dev"].map(String::from);
+    for selection in selected.map(|selection| format!("-p holdfast-features {selection}")).chain(plain_cargo) {
+        let compiled = libraries(&selection);
         let again: Vec<_> = compiled.difference(&shared).collect();
         assert!(
             again.is_empty(),
