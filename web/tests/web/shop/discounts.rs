@@ -5,7 +5,7 @@ use holdfast_testkit::shows::{Show, each, segment};
 use serde_json::{Value, json};
 
 use super::shows::page;
-use crate::browser::Browser;
+use crate::browser::{Browser, WholeForm};
 
 const DISCOUNTS: &str = "/api/organisers/me/discounts";
 
@@ -265,6 +265,7 @@ async fn a_late_code_of_a_long_discount_is_found_and_shown_after_its_end() {
     office.get(&format!("{own_page}?q=g110")).await.has("G110X").has_not("G111X");
     let ended = format!("ended{id}");
     let typed = [("do", "end-codes"), (ended.as_str(), "G110X")];
-    let saved = office.submit(&own_page, &own_page, &typed).await.is(303).location;
+    let form = WholeForm::of(&office.get(&own_page).await, &ended);
+    let saved = form.send(&office, &typed).await.is(303).location;
     office.get(&saved).await.has("<s><code>G110X</code></s>");
 }
