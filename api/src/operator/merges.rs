@@ -49,7 +49,11 @@ struct MergeQuery {
 /// merge, it lists the tickets that have stayed behind.
 #[utoipa::path(
     get, path = "/api/operator/shows/{id}/merge", tag = "operators", security(("session" = ["operator-read"])),
-    params(MergeQuery), responses((status = 200, description = "The preview", body = MergePreviewView))
+    params(MergeQuery),
+    responses(
+        (status = 200, description = "The preview", body = MergePreviewView),
+        (status = 409, description = "These shows cannot be merged", body = crate::wire::shapes::Problem),
+    )
 )]
 async fn preview_merge(
     State(app): State<App>,

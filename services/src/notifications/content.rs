@@ -207,6 +207,7 @@ impl Opens {
 
 /// One email, without its recipient.
 #[derive(Debug, Clone)]
+#[cfg_attr(madsim, allow(dead_code, reason = "the simulator sends no pictures or attachments"))]
 pub(super) struct EmailContent {
     /// The language in which it was begun.
     pub(super) locale: Locale,

@@ -41,7 +41,10 @@ enum Meaning {
 #[utoipa::path(
     get, path = "/api/organisers/me/orders", tag = "box office", security(("session" = [])),
     params(OrdersQuery, PageQuery),
-    responses((status = 200, description = "A page of orders", body = Vec<OrderView>))
+    responses(
+        (status = 200, description = "A page of orders", body = Vec<OrderView>),
+        (status = 409, description = "The index is not filled yet", body = crate::wire::shapes::Problem),
+    )
 )]
 pub async fn orders_of_all_dates(
     State(app): State<App>,

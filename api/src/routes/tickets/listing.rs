@@ -158,7 +158,10 @@ async fn propose(
 /// quantities that can be ordered.
 #[utoipa::path(
     get, path = "/api/tickets/{id}/listing", tag = "tickets", security((), ("session" = [])), params(ReadQuery),
-    responses((status = 200, description = "The listing", body = ListingView))
+    responses(
+        (status = 200, description = "The listing", body = ListingView),
+        (status = 409, description = "The ticket belongs to an organised show", body = crate::wire::shapes::Problem),
+    )
 )]
 async fn show_listing(
     State(app): State<App>,

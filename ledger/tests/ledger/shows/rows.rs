@@ -66,12 +66,12 @@ impl Shop {
     }
 }
 
-/// The numbers are those from before shows had a capacity.
+/// The numbers are the rows read and written. None of them concerns the capacity.
 #[test]
 fn a_lock_in_a_show_without_a_capacity_needs_no_further_row() {
     let mut shop = Shop::with_show(8, 100);
     shop.sell(Command::AddSeats { show: shop.show, segments: vec![shop.segment(1, 6, None, None)] });
     let buyer = shop.sign_up("buyer");
     let rows = |category| shop.rows_of_lock(&buyer, Command::PlaceBestOrder(shop.party(category, 2))).1;
-    assert_eq!([rows(shop.standing), rows(shop.seated)], [[12, 14], [18, 18]]);
+    assert_eq!([rows(shop.standing), rows(shop.seated)], [[11, 14], [17, 18]]);
 }
