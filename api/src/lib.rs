@@ -37,7 +37,7 @@ pub use app::signing_key::SigningKey;
 pub use app::stage::{Stage, StageFacts};
 pub use app::visitor::TrustedProxies;
 pub use app::{App, Settings};
-pub use router::{router, router_with_pages};
+pub use router::{openapi_document, router, router_with_pages};
 pub use routes::health;
 pub use routes::users::new_operator_token;
 pub use services::stage::{StageReport, StageView};

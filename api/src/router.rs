@@ -73,6 +73,12 @@ pub fn router_with_pages(app: App, pages: fn(Router, App) -> Router) -> Router {
     served(pages(api.clone(), app.clone()).merge(api.reset_fallback()), app)
 }
 
+/// Returns the OpenAPI document, as a service without HTTPS serves it.
+pub fn openapi_document() -> bytes::Bytes {
+    openapi::describe_with(routes);
+    openapi::document("session")
+}
+
 /// Returns the routes of the API with their middleware.
 fn api(app: &App) -> Router {
     openapi::describe_with(routes);

@@ -15,6 +15,9 @@ macro_rules! refusal_codes {
         /// The code of every refusal, with its description for the manual.
         pub const REFUSAL_CODES: &[(&str, &str)] = &[$(($code, [$($description,)? $message][0]),)+];
 
+        /// The HTTP status of each code.
+        pub const REFUSAL_STATUSES: &[(&str, u16)] = &[$(($code, $status),)+];
+
         impl Refusal {
             /// Returns the stable code for clients.
             pub fn code(&self) -> &'static str {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::refusal_codes::REFUSAL_CODES;
+use holdfast_ledger::refusal_codes::{REFUSAL_CODES, REFUSAL_STATUSES};
 use serde_json::{Value, json};
 
 /// Codes that any operation may return.
@@ -144,6 +144,10 @@ const API_CODES: &[(&str, &str)] = &[
     ("wrong_service", "The operation is for another service"),
 ];
 
+/// Those of them that have the status 409.
+const API_CONFLICTS: &str = "concurrent_change ledger_too_large no_broker no_payment_request not_indexed \
+    order_not_complete order_not_issued other_day payment_abandoned payments_off sign_in_to_confirm";
+
 /// The code for a missing entity, by the part of a path that names it.
 const MISSING: [(&str, &str); 8] = [
     ("/tickets/{id}", "ticket_not_found"),
@@ -176,4 +180,10 @@ pub fn of_operation(path: &str, declared: &[&'static str]) -> Vec<&'static str> 
     codes.sort_unstable();
     codes.dedup();
     codes
+}
+
+/// Returns the statuses that follow from an operation's codes.
+pub fn statuses(codes: &[&str]) -> Vec<String> {
+    let known = REFUSAL_STATUSES.iter().copied().chain(API_CONFLICTS.split(' ').map(|code| (code, 409)));
+    known.filter(|(code, _)| codes.contains(code)).map(|(_, status)| status.to_string()).collect()
 }

@@ -73,7 +73,7 @@ pub fn describe_with(describe: fn() -> ApiRoutes) {
 }
 
 /// Returns the encoded document. Only the name of the session's cookie differs between services with and without HTTPS.
-fn document(session_cookie: &'static str) -> Bytes {
+pub fn document(session_cookie: &'static str) -> Bytes {
     static DOCUMENTS: Mutex<BTreeMap<&str, Bytes>> = Mutex::new(BTreeMap::new());
     let encode = || {
         let describe = DESCRIBE.get().expect("the router sets it before it serves");
@@ -158,7 +158,8 @@ fn complete_operation(
     shared: &mut Map<String, Value>,
 ) {
     operation["operationId"] = json!(operation_id(method, path));
-    operation["x-error-codes"] = json!(error_codes::of_operation(path, &notes.errors));
+    let codes = error_codes::of_operation(path, &notes.errors);
+    operation["x-error-codes"] = json!(codes);
     describe(operation);
     name_parts(path, operation);
     let takes_key = takes_header(operation, "Idempotency-Key");
@@ -169,7 +170,7 @@ fn complete_operation(
         operation["parameters"].as_array_mut().expect("it has the key's").push(parameter);
     }
     requests::add_common_headers(method, need, notes, operation);
-    let mut failures = common_failures(method, path, operation);
+    let mut failures = common_failures(method, path, &codes, operation);
     // An `If-Match` that cannot match still gets its 412.
     requests::complete_parameters(notes, operation);
     requests::simplify_optional_body(operation);
@@ -210,8 +211,8 @@ fn is_open(way: &Value) -> bool {
     way.as_object().is_some_and(Map::is_empty)
 }
 
-/// Returns the error responses that all operations of a kind share, as statuses and descriptions.
-fn common_failures(method: &str, path: &str, operation: &Value) -> Vec<(&'static str, &'static str)> {
+/// Returns the error responses that follow from an operation's kind and its codes, as statuses and descriptions.
+fn common_failures(method: &str, path: &str, codes: &[&str], operation: &Value) -> Vec<(&'static str, &'static str)> {
     let is_secured = operation["security"].get(0).is_some_and(|way| !is_open(way));
     let has_body = operation.get("requestBody").is_some();
     let takes_input = operation.get("parameters").is_some() || has_body;
@@ -226,6 +227,7 @@ fn common_failures(method: &str, path: &str, operation: &Value) -> Vec<(&'static
             "409",
             "The request conflicts with the current state: see `code`",
         ),
+        (false, "410", "The resource is gone: see `code`"),
         (takes_header(operation, "If-Match"), "412", "It has changed since the version in If-Match"),
         (changes, "408", "The body did not arrive"),
         (changes, "413", "The body is too large"),
@@ -235,7 +237,10 @@ fn common_failures(method: &str, path: &str, operation: &Value) -> Vec<(&'static
         (true, "503", "Temporarily unavailable: `done` tells whether the request was executed; see Retry-After"),
         (true, "default", "Any other error"),
     ];
-    failures.into_iter().filter(|(is_given, ..)| *is_given).map(|(_, status, text)| (status, text)).collect()
+    let of_codes = error_codes::statuses(codes);
+    let given =
+        failures.into_iter().filter(|(is_given, status, _)| *is_given || of_codes.iter().any(|it| it == status));
+    given.map(|(_, status, text)| (status, text)).collect()
 }
 
 fn takes_header(operation: &Value, name: &str) -> bool {

@@ -50,10 +50,7 @@ struct MergeQuery {
 #[utoipa::path(
     get, path = "/api/operator/shows/{id}/merge", tag = "operators", security(("session" = ["operator-read"])),
     params(MergeQuery),
-    responses(
-        (status = 200, description = "The preview", body = MergePreviewView),
-        (status = 409, description = "These shows cannot be merged", body = crate::wire::shapes::Problem),
-    )
+    responses((status = 200, description = "The preview", body = MergePreviewView))
 )]
 async fn preview_merge(
     State(app): State<App>,

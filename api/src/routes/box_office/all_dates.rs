@@ -41,10 +41,7 @@ enum Meaning {
 #[utoipa::path(
     get, path = "/api/organisers/me/orders", tag = "box office", security(("session" = [])),
     params(OrdersQuery, PageQuery),
-    responses(
-        (status = 200, description = "A page of orders", body = Vec<OrderView>),
-        (status = 409, description = "The index is not filled yet", body = crate::wire::shapes::Problem),
-    )
+    responses((status = 200, description = "A page of orders", body = Vec<OrderView>))
 )]
 pub async fn orders_of_all_dates(
     State(app): State<App>,

@@ -103,10 +103,7 @@ pub async fn box_office_totals(
 /// with one entry for each currency that was used. For staff who may issue.
 #[utoipa::path(
     get, path = "/api/organisers/me/box-office", tag = "box office", security(("session" = [])), params(TillsQuery),
-    responses(
-        (status = 200, description = "The totals", body = Vec<TotalsView>),
-        (status = 409, description = "The index is not filled yet", body = crate::wire::shapes::Problem),
-    )
+    responses((status = 200, description = "The totals", body = Vec<TotalsView>))
 )]
 pub async fn totals_of_all_dates(
     State(app): State<App>,

@@ -158,10 +158,7 @@ async fn propose(
 /// quantities that can be ordered.
 #[utoipa::path(
     get, path = "/api/tickets/{id}/listing", tag = "tickets", security((), ("session" = [])), params(ReadQuery),
-    responses(
-        (status = 200, description = "The listing", body = ListingView),
-        (status = 409, description = "The ticket belongs to an organised show", body = crate::wire::shapes::Problem),
-    )
+    responses((status = 200, description = "The listing", body = ListingView))
 )]
 async fn show_listing(
     State(app): State<App>,
