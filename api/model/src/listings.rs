@@ -63,7 +63,8 @@ pub struct ListedWith {
 }
 
 /// Tickets that were listed together, or one that was listed alone. The price, the note and the face value are those of
-/// the tickets on sale or locked, or without any, of all. Each is absent if these differ in it.
+/// the tickets on sale or locked, or without any, of the withdrawn ones, or else of all. So are the event and the place.
+/// Each is absent if these tickets differ in it.
 #[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Listing)]
@@ -75,6 +76,12 @@ pub struct ListingView<'a> {
     pub currency: Currency,
     pub note: Option<Cow<'a, str>>,
     pub face_value: Option<Price>,
+    pub event_name: Option<Cow<'a, str>>,
+    pub venue: Option<Cow<'a, str>>,
+    pub starts_at: Option<Rfc3339>,
+    pub time_zone: Option<Cow<'a, str>>,
+    pub section: Option<Cow<'a, str>>,
+    pub row: Option<Cow<'a, str>>,
     /// Absent for a ticket that was listed alone.
     #[serde(default, deserialize_with = "crate::unknown::option")]
     pub split: Option<SplitName>,
@@ -167,7 +174,8 @@ pub struct MergePreviewView<'a> {
     pub deadlines: Vec<CloseDeadline<'a>>,
     /// The tickets that stay behind, because the other show has their seats.
     pub staying: Vec<StayingTicket<'a>>,
-    /// `true`: a show has over 2,000 tickets, or a list over 100 rows, so the numbers and lists lack some.
+    /// `true`: the numbers and lists may lack some, because a show has sold over 2,000 tickets, both list over 2,000 seats,
+    /// or a list has over 100 rows.
     pub partial: bool,
 }
 

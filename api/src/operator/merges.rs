@@ -67,7 +67,7 @@ async fn preview_merge(
         if let Err(refusal) = query::check_merge(state, (id, &show), (into, &target), now_ms) {
             return Ok(Err(refusal));
         }
-        let effect = query::merge_effect(state, id, (into, &target), now_ms)?;
+        let effect = query::merge_effect(state, (id, &show), (into, &target), now_ms)?;
         Ok(Ok((StockedShow::read(&app, state, id, show)?, StockedShow::read(&app, state, into, target)?, effect)))
     };
     let seen = app.read(Consistency::Linearizable, read).await?;

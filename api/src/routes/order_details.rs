@@ -58,6 +58,8 @@ pub struct OrderDetails {
     pub categories: BTreeMap<(OrderId, TicketId), LineCategory>,
     /// Locked tickets as their buyers last saw them, if they have changed since.
     unseen: BTreeMap<(OrderId, TicketId), Listing>,
+    /// The sales of loose tickets that have changed since.
+    pub bought_as: BTreeMap<(OrderId, TicketId), Sale>,
     changes: BTreeMap<(OrderId, TicketId), LineChange>,
     admissions: BTreeMap<TicketId, Admission>,
     requests: BTreeMap<OrderId, RefundRequest>,
@@ -99,6 +101,7 @@ impl OrderDetails {
             details.titles.extend(read.titles);
             details.categories.extend(read.categories);
             details.unseen.extend(read.unseen);
+            details.bought_as.extend(read.bought_as);
             details.changes.extend(read.changes);
             details.admissions.extend(read.admissions);
             details.requests.extend(read.requests);
@@ -164,6 +167,10 @@ impl OrderDetails {
                 continue;
             }
             for (ticket, row) in order.lines.iter().filter_map(|line| details.tickets.get_key_value(&line.ticket)) {
+                if row.allocation.is_none() && details.is_changed_after_sale(*id, *ticket) {
+                    let sale = query::sale(state, row.seller, *id, *ticket)?;
+                    details.bought_as.extend(sale.map(|sale| ((*id, *ticket), sale)));
+                }
                 let Some(show) = row.show else { continue };
                 let change = LineChange::of(state, (*id, order), (*ticket, row), shows.required(state, show)?)?;
                 details.changes.extend(change.map(|change| ((*id, *ticket), change)));

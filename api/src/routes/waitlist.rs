@@ -33,7 +33,7 @@ pub fn routes() -> ApiRoutes {
         .takes_if_match()
         .errors(&["cooling_down line_closed line_full managed_by_show no_line outbox_full own_ticket sale_ended"])
         .errors(&["seller_banned show_cancelled ticket_available ticket_reserved_by_you ticket_sold"])
-        .errors(&["ticket_withdrawn too_many_locks_from_address too_many_places"])
+        .errors(&["show_merged ticket_withdrawn too_many_locks_from_address too_many_places"])
         .route(routes!(leave), Need::Buy, Load::Exempt)
         .takes_if_match()
         .errors(&["place_not_found"])

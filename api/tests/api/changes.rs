@@ -136,7 +136,10 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "section": "Stalls", "row": "A", "seat": "1", "startsAt": time(2), "saleEndsAt": time(1),
             "timeZone": "Europe/Berlin", "sellsAfterStart": true, "delivery": "code", "note": "Pillar", "faceValue": 25,
         }),
-        "/api/tickets/{id}/listing" => json!({"price": 30, "split": "no_single", "note": "Pillar", "faceValue": 25}),
+        "/api/tickets/{id}/listing" => json!({
+            "price": 30, "split": "no_single", "note": "Pillar", "faceValue": 25, "eventName": "Ball", "venue": "Barn",
+            "startsAt": time(2), "timeZone": "Europe/Berlin", "section": "Stalls", "row": "A",
+        }),
         "/api/operator/listing-policy" => json!({"faceValues": "required"}),
         "/api/tickets/{id}/next-price" => {
             other.client.order(&id).await;

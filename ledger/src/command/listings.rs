@@ -1,5 +1,8 @@
 //! The change of a whole listing.
 
+use serde::{Deserialize, Serialize};
+
+use super::details_edit::{DetailsEdit, TimingEdit};
 use crate::entities::Split;
 use crate::money::Decimal;
 use crate::storage::tagged::tagged_fields;
@@ -14,5 +17,13 @@ tagged_fields! {
         4 => face_value_minor: Option<u64>, since Feature::Listings.since();
         /// `false` withdraws the tickets, and `true` puts them on sale again.
         5 => on_sale: bool, since Feature::Listings.since();
+        6 => correction: Box<ListingCorrection>, since Feature::Listings.since();
     }
+}
+
+/// The description that all tickets of a listing get. It names no seat.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListingCorrection {
+    pub details: DetailsEdit,
+    pub timing: TimingEdit,
 }

@@ -9,6 +9,7 @@ mod arguments;
 mod bank_transfers;
 mod box_office;
 mod category_edit;
+mod details_edit;
 mod discounts;
 mod door;
 mod edits;
@@ -48,11 +49,12 @@ pub use box_office::{
 };
 pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode, LatePrice};
 pub use category_edit::{CategoryEdit, PriceEdit};
+pub use details_edit::{DetailsEdit, TimingEdit};
 pub use discounts::{CodeChange, DiscountChange, DiscountFields};
 pub use door::{OfflineScan, Scanner};
 pub use edits::{BankAccountEdit, BrandingEdit, Dates, Edit, EditFields, ProfileEdit, RoomEdit, WebhookEdit};
 pub use expected::{Expected, MoneyAction};
-pub use listings::ListingChange;
+pub use listings::{ListingChange, ListingCorrection};
 pub use payments::PaymentFields;
 pub use payouts::{
     AccountReport, ApprovalFields, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, ReportedTransfer,
@@ -67,7 +69,7 @@ pub use refunds::{
 };
 pub use seat_maps::{PlannedSegment, SegmentPoints};
 pub use shows::{NewCategory, NewLogo, NewPicture, NewSegment, OrderChoice, Party, Preference, WantedSeat};
-pub use ticket_edit::{DetailsEdit, TicketEdit, TimingEdit};
+pub use ticket_edit::TicketEdit;
 
 /// One entry of the log: one or more commands, stamped with the leader's time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

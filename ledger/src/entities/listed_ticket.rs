@@ -2,6 +2,7 @@
 
 use super::listings::Split;
 use super::ticket::{Holding, Ticket, TicketFields};
+use crate::folding::normalised;
 use crate::id::TicketId;
 use crate::listing::Remarks;
 use crate::version::Version;
@@ -54,6 +55,14 @@ impl Ticket {
     /// Returns whether it is loose, stands for its seat, and is not sold.
     pub(crate) fn is_unsold_loose(&self) -> bool {
         self.allocation.is_none() && self.is_in_stock() && !matches!(self.holding, Holding::Sold { .. })
+    }
+
+    /// Gives its event another name within a change, and also its title if that repeats the name.
+    pub(crate) fn rename_event(&mut self, name: &str) {
+        let was = self.details.event_name.replace(name.into());
+        if was.is_some_and(|was| was != name && normalised(&was) == normalised(&self.title)) {
+            name.clone_into(&mut self.title);
+        }
     }
 
     /// Takes it off sale within a change: at once if it is free, else at its release.

@@ -10,8 +10,12 @@ use crate::storage::tables::Table;
 impl<S: Read> Scan<'_, S> {
     /// Checks that all tickets of a listing agree about it and have no line, and that a barred ticket is not on sale.
     pub(super) fn check_listing(&mut self, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
-        let is_off_sale =
-            ticket.withdrawn || ticket.withdraw_at_release || matches!(ticket.holding, Holding::Sold { .. });
+        let is_off_sale = match ticket.holding {
+            Holding::Free => ticket.withdrawn,
+            Holding::Locked { .. } => ticket.withdraw_at_release,
+            Holding::Offered { .. } => false,
+            Holding::Sold { .. } => true,
+        };
         self.holds(ticket.tagged.barred.is_none() || is_off_sale, || format!("ticket {id} is barred, and on sale"));
         let Some(group) = &ticket.tagged.group else { return Ok(()) };
         let fits = (2..=LISTING_TICKETS_MAX).contains(&group.tickets.len())

@@ -97,14 +97,14 @@ pub struct MergeEffect {
     pub deadlines: Vec<(TicketId, Ticket, OrderId, u64)>,
     /// The tickets that stay behind, each with the target's ticket for its seat.
     pub staying: Vec<(TicketId, Ticket, TicketId)>,
-    /// Whether a show has more than [`PAGE_SCAN_MAX`] tickets, or a list more than [`PAGE_ROWS_MAX`] rows, so that the
-    /// numbers and lists lack some.
+    /// Whether the numbers and lists may lack some: a show has sold more than [`PAGE_SCAN_MAX`] tickets, both have more
+    /// seats than that, or a list has more than [`PAGE_ROWS_MAX`] rows.
     pub is_partial: bool,
 }
 
 pub fn merge_effect<S: Read>(
     state: &State<S>,
-    id: ShowId,
+    (id, show): (ShowId, &Show),
     (into, target): (ShowId, &Show),
     now_ms: u64,
 ) -> Result<MergeEffect, StoreError> {
@@ -120,10 +120,13 @@ pub fn merge_effect<S: Read>(
         let guests = first_keys(Table::GuestLists, show.as_bytes())?;
         *buyers = BTreeSet::from_iter(guests.iter().map(|key| keys::id_at(key, 2 * ID_BYTES))).len() as u32;
     }
-    for key in first_keys(Table::TicketsBySeat, id.as_bytes())? {
+    // The seats of the smaller show are looked up in the larger one.
+    let (small, large) = if show.stock.live() <= target.stock.live() { (id, into) } else { (into, id) };
+    for key in first_keys(Table::TicketsBySeat, small.as_bytes())? {
         let seat = key.get(ID_BYTES..).and_then(|rest| rest.first_chunk());
         let Some((seat, ticket)) = seat.zip(keys::id_at(&key, key.len() - ID_BYTES).map(TicketId)) else { continue };
-        if let Some(other) = state.tickets_at_seat(into, seat, 1)?.pop() {
+        if let Some(other) = state.tickets_at_seat(large, seat, 1)?.pop() {
+            let (ticket, other) = if small == id { (ticket, other) } else { (other, ticket) };
             effect.staying.push((ticket, ticket_required(state, ticket)?, other));
         }
         if effect.staying.len() > PAGE_ROWS_MAX {

@@ -105,7 +105,7 @@ pub use links::{
     findable_orders, guests_to_find, has_asked_for_tickets, is_readdressed_after, linked_session,
     namesakes_orders_before, of_session, orders_addressed_before, orders_before, orders_named,
 };
-pub use listings::{listing, listing_quantities, sells_alone};
+pub use listings::{is_left_behind, listing, listing_quantities, sells_alone};
 pub use lost_charges::{
     WATCHED_CHARGES_MAX, last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled, watched_lost_charges,
 };
@@ -138,7 +138,7 @@ pub use rooms::{
     ranks_used, refusal_of_entrant, refusal_without_pass, room, room_advances, room_ceiling, room_draw, rooms_active,
     shows_locked_by, token_subject, turn, uncounted_ranks,
 };
-pub use sales::{SaleRecord, sale_records, sales_are_recorded};
+pub use sales::{SaleRecord, sale, sale_records, sales_are_recorded};
 pub use seating::{
     SegmentView, categories, category, segment, segments, tickets_of_buyer, waiting_lists_of_user, waiting_party,
 };

@@ -26,6 +26,16 @@ pub fn sales_are_recorded<S: Read>(state: &State<S>) -> bool {
     state.meta().shows.migration == Migration::Done
 }
 
+/// Returns a ticket as an order has bought it.
+pub fn sale<S: Read>(
+    state: &State<S>,
+    seller: UserId,
+    order: OrderId,
+    ticket: TicketId,
+) -> Result<Option<Sale>, StoreError> {
+    state.row(Table::Sales, &keys::sale(seller, order, ticket))
+}
+
 /// Returns everything that a seller has ever sold, by order, oldest first.
 pub fn sale_records<S: Read>(
     state: &State<S>,

@@ -89,6 +89,8 @@ pub struct LineView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub changed_after_sale: bool,
+    /// A loose ticket as it was sold, if its seller or an operator has changed its show, date or seat since.
+    pub bought_as: Option<SeenTicket<'a>>,
     /// `transferred`, `listed` or `resold`, if the payer has transferred the ticket, listed it for resale or resold it.
     pub custody: Option<Cow<'static, str>>,
     /// Present and true if the ticket comes from a resale.

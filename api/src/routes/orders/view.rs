@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
-use holdfast_ledger::entities::{Order, OrderStatus};
+use holdfast_ledger::entities::{Order, OrderStatus, Sale};
 use holdfast_ledger::id::OrderId;
 use holdfast_model::line_category::LineCategory;
 use holdfast_model::listings::RemarksView;
@@ -48,6 +48,7 @@ pub fn order_view<'a>(
         face_value: details.ticket(line.ticket).and_then(|it| it.tagged.face_value_minor).map(amount),
         remarks_were: unseen_remarks(line.ticket).map(|it| RemarksView::of(&it.before, order.currency)),
         changed_after_sale: false,
+        bought_as: None,
         custody: None,
         resale: false,
         refundable_until: None,
@@ -130,6 +131,7 @@ fn with_details<'a>(mut view: OrderView<'a>, details: &'a OrderDetails) -> Order
             seat: SeatView::of(None, &seen.details, seen.zone.as_deref()),
         });
         line.changed_after_sale = details.is_changed_after_sale(view.id, line.id);
+        line.bought_as = details.bought_as.get(&(view.id, line.id)).map(as_sold);
         line.custody = details.custody(view.id, view.user_id, line.id).map(Cow::from);
         line.refused_until = details.refusal_ends_ms.get(&(view.id, line.id)).copied().map(rfc3339);
         line.seller_gone = details.stranded.contains(&(view.id, line.id));
@@ -163,10 +165,9 @@ fn with_details<'a>(mut view: OrderView<'a>, details: &'a OrderDetails) -> Order
 }
 
 fn exchanged(order: &Order) -> Vec<SeenTicket<'_>> {
-    exchanged_sales(order)
-        .map(|(_, sale)| SeenTicket {
-            title: Cow::from(&sale.title),
-            seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()),
-        })
-        .collect()
+    exchanged_sales(order).map(|(_, sale)| as_sold(sale)).collect()
+}
+
+fn as_sold(sale: &Sale) -> SeenTicket<'_> {
+    SeenTicket { title: Cow::from(&sale.title), seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()) }
 }

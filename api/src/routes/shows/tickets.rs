@@ -33,7 +33,7 @@ pub struct TicketsQuery {
 
 /// `GET /api/shows/:id/tickets`: returns the tickets of a show with one status: in an open show the cheapest first, in
 /// an organised one in the order of the plan. Free standing tickets have no ids, and are not listed. Without `limit`
-/// and `cursor` a page has up to 1,000.
+/// and `cursor` a page has up to 1,000. A show that was merged into another has available tickets only for `seller=me`.
 #[utoipa::path(
     get, path = "/api/shows/{id}/tickets", tag = "shows", security((), ("session" = [])), params(TicketsQuery, PageQuery),
     responses(
@@ -75,6 +75,11 @@ pub async fn list(
             _ => query::tickets_of_show(state, id, class, now_ms, after, limit)?,
         };
         rows.retain(|(_, ticket)| seller.is_none_or(|seller| seller == ticket.seller));
+        if let Some((_, ticket)) = rows.first().filter(|_| class == StockClass::Free && seller.is_none())
+            && query::is_left_behind(state, &mut query::LastShow::default(), ticket)?
+        {
+            return Ok(Page { rows: Vec::new(), next: None });
+        }
         let rows = rows.into_iter().map(|row| Ok((row.0, as_seen_by(state, row, reader.as_ref())?)));
         Ok(Page { rows: rows.collect::<Result<_, _>>()?, next })
     };

@@ -31,17 +31,17 @@ request! {
         currency: Option<CurrencyCode>,
         /// The seller's own id of the ticket, up to 100 characters.
         external_id: Option<String>,
-        event_name: Change<String>,
-        venue: Change<String>,
-        section: Change<String>,
-        row: Change<String>,
+        pub event_name: Change<String>,
+        pub venue: Change<String>,
+        pub section: Change<String>,
+        pub row: Change<String>,
         seat: Change<String>,
-        starts_at: Change<Time>,
+        pub starts_at: Change<Time>,
         /// If omitted, the sale ends when the event begins.
         sale_ends_at: Change<Time>,
         /// The time zone of the venue, such as `America/Los_Angeles`. Times without an offset are in this zone. Default for
         /// a new ticket: the zone of the city in `venue`, or of the offset in `startsAt`.
-        time_zone: Change<String>,
+        pub time_zone: Change<String>,
         /// `true`: the ticket stays on sale after its event has begun.
         sells_after_start: Change<bool>,
         /// Default: `code`. It is fixed while a buyer has the ticket.
@@ -102,7 +102,7 @@ impl TicketBody<'_> {
         errors.require(currency, "currency", "Currency must be an ISO 4217 code such as USD")
     }
 
-    fn details(&self, errors: &mut FieldErrors) -> DetailsEdit {
+    pub fn details(&self, errors: &mut FieldErrors) -> DetailsEdit {
         let times = self.time_members();
         DetailsEdit {
             event_name: changed(self.event_name, |raw| short_text(errors, raw, "eventName")),

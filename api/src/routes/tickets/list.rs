@@ -67,11 +67,18 @@ impl ListQuery {
     }
 }
 
-/// Keeps the tickets that the original application's clients can buy, which order one at a time.
-fn sold_alone(state: &Ledger, page: Page<(TicketId, Ticket)>) -> Result<Page<(TicketId, Ticket)>, StoreError> {
-    let mut rows = Vec::with_capacity(page.rows.len());
+/// Leaves out the tickets that a merge has left behind. No event announces the end of a merge, so the runs of ended sales
+/// must not contain them. The original application's clients order one ticket at a time.
+fn buyable(
+    state: &Ledger,
+    page: Page<(TicketId, Ticket)>,
+    is_original: bool,
+) -> Result<Page<(TicketId, Ticket)>, StoreError> {
+    let (mut rows, mut shows) = (Vec::with_capacity(page.rows.len()), query::LastShow::default());
     for (id, ticket) in page.rows {
-        rows.extend(query::sells_alone(state, id, &ticket)?.then_some((id, ticket)));
+        let is_buyable = !query::is_left_behind(state, &mut shows, &ticket)?
+            && (!is_original || query::sells_alone(state, id, &ticket)?);
+        rows.extend(is_buyable.then_some((id, ticket)));
     }
     Ok(Page { rows, next: page.next })
 }
@@ -119,8 +126,7 @@ pub async fn list(
         let filter = query.filter()?;
         let is_original = parameters.is_none_or(|text| text.is_empty());
         let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-            let page = narrowed(app.ended_sales.available(state, &filter, after, limit)?);
-            if is_original { sold_alone(state, page) } else { Ok(page) }
+            buyable(state, narrowed(app.ended_sales.available(state, &filter, after, limit)?), is_original)
         };
         listing.read_whole(&app, find).await?
     };

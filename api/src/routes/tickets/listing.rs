@@ -5,7 +5,8 @@ use std::borrow::Cow;
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
-use holdfast_ledger::command::{Command, ListingChange};
+use holdfast_events::wire::time::rfc3339;
+use holdfast_ledger::command::{Command, ListingChange, ListingCorrection};
 use holdfast_ledger::entities::{Holding, Permission, Ticket};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::Currency;
@@ -16,6 +17,7 @@ use holdfast_model::listings::{ListingView, SplitName};
 use holdfast_model::tickets::TicketView;
 use http::{HeaderMap, StatusCode};
 
+use super::body::TicketBody;
 use super::price::{self, BAD_PRICE};
 use super::view::Views;
 use super::{chargeable, currency_of, remarks};
@@ -29,9 +31,10 @@ use crate::wire::error::code_groups::{FACE_VALUES, OUT_OF_STOCK, PRICES};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, path_id, request};
 use crate::wire::headers::{json, marked};
-use crate::wire::shapes::{Amount, IdempotencyParam};
+use crate::wire::shapes::{Amount, IdempotencyParam, Time};
 
-const CHANGES: &str = "managed_by_show show_cancelled ticket_not_editable ticket_withdrawn withdrawn_by_operator";
+const CHANGES: &str = "event_fixed managed_by_show seat_taken show_cancelled show_is_organised show_merged \
+    ticket_not_editable ticket_withdrawn withdrawn_by_operator";
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
@@ -42,22 +45,40 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(withdraw_listing), Need::Sell, Load::Exempt)
         .errors(&["managed_by_show show_cancelled", OUT_OF_STOCK])
         .route(routes!(relist_listing), Need::Sell, Load::Exempt)
-        .errors(&["line_closed seat_taken show_is_organised show_merged", CHANGES, FACE_VALUES, OUT_OF_STOCK, PRICES])
+        .errors(&["line_closed", CHANGES, FACE_VALUES, OUT_OF_STOCK, PRICES])
 }
 
 request! {
-    /// A change of the tickets of a listing that are on sale or locked.
+    /// A change of the tickets of a listing. Sold ones get only the event, the section and the row, as a correction.
     #[schema(as = ListingChange, example = json!({"price": 45, "split": "any"}))]
     #[serde(rename_all = "camelCase")]
     pub struct ListingBody<'a> {
-        /// Of each ticket. A locked one gets it at its release.
+        /// Of each ticket that is on sale. A locked one gets it at its release.
         price: Change<Amount>,
         /// Only for tickets that were listed together.
         split: Change<SplitName>,
         note: Change<String>,
         face_value: Change<Amount>,
+        event_name: Change<String>,
+        venue: Change<String>,
+        starts_at: Change<Time>,
+        time_zone: Change<String>,
+        section: Change<String>,
+        row: Change<String>,
     }
     READ_ONLY = ["currency", "quantities", "tickets"];
+}
+
+impl ListingBody<'_> {
+    /// Reads the event and the place, like those of one ticket.
+    fn correction(&self, errors: &mut FieldErrors) -> Option<Box<ListingCorrection>> {
+        let mut body = TicketBody::default();
+        (body.event_name, body.venue) = (self.event_name, self.venue);
+        (body.starts_at, body.time_zone) = (self.starts_at, self.time_zone);
+        (body.section, body.row) = (self.section, self.row);
+        let correction = ListingCorrection { details: body.details(errors), timing: body.timing(errors) };
+        (correction != ListingCorrection::default()).then(|| Box::new(correction))
+    }
 }
 
 async fn read_change(app: &App, id: &str, body: &JsonBody) -> Result<ListingChange, ApiError> {
@@ -70,6 +91,7 @@ async fn read_change(app: &App, id: &str, body: &JsonBody) -> Result<ListingChan
         note: remarks::note(sent.note, &mut errors),
         face_value_minor: remarks::face_value_minor(sent.face_value, currency, &mut errors),
         on_sale: None,
+        correction: sent.correction(&mut errors),
     };
     let change = errors.settle(Some(change))?;
     chargeable::new_price(app, change.price, currency)?;
@@ -96,7 +118,7 @@ fn find(app: &App, state: &Ledger, id: TicketId, identity: &Identity) -> Result<
         Identity::Anonymous | Identity::Unknown(_) => false,
     };
     let tickets = query::listing(state, id, &named)?;
-    let quantities = query::listing_quantities(state, &named, &tickets, app.time_of(state).now_ms);
+    let quantities = query::listing_quantities(state, &named, &tickets, app.time_of(state).now_ms)?;
     Ok(Some(FoundListing { named, tickets, quantities, has_reasons }))
 }
 
@@ -112,10 +134,9 @@ fn respond(id: TicketId, seen: Reading<Option<FoundListing>>, reader: Option<&Ca
         return Err(refused(&Refusal::ManagedByShow { ticket: id, show }, seen.now_ms).log_index(seen.index));
     }
     let all = || found.tickets.iter().map(|(_, ticket)| ticket);
-    let mut offered: Vec<_> = all().filter(|it| !it.withdrawn && !matches!(it.holding, Holding::Sold { .. })).collect();
-    if offered.is_empty() {
-        offered.extend(all());
-    }
+    let rank = |ticket: &Ticket| (matches!(ticket.holding, Holding::Sold { .. }), ticket.withdrawn);
+    let first_rank = all().map(rank).min();
+    let offered: Vec<_> = all().filter(|ticket| Some(rank(ticket)) == first_rank).collect();
     let currency: Currency = found.named.currency;
     let price = |minor| Price::new(minor, currency);
     let views = Views::new(seen.version, seen.now_ms).read_by(reader);
@@ -128,6 +149,12 @@ fn respond(id: TicketId, seen: Reading<Option<FoundListing>>, reader: Option<&Ca
         currency,
         note: shared(&offered, |it| it.tagged.note.as_deref()).map(Cow::from),
         face_value: shared(&offered, |it| it.tagged.face_value_minor).map(price),
+        event_name: shared(&offered, |it| it.details.event_name.as_deref()).map(Cow::from),
+        venue: shared(&offered, |it| it.details.venue.as_deref()).map(Cow::from),
+        starts_at: shared(&offered, |it| it.details.starts_ms).map(rfc3339),
+        time_zone: shared(&offered, |it| it.timing.zone.as_deref()).map(Cow::from),
+        section: shared(&offered, |it| it.details.section.as_deref()).map(Cow::from),
+        row: shared(&offered, |it| it.details.row.as_deref()).map(Cow::from),
         split: found.named.tagged.group.as_ref().map(|group| group.split.into()),
         quantities: found.quantities.clone(),
         tickets: tickets.collect(),
@@ -171,7 +198,7 @@ async fn show_listing(
 }
 
 /// `PUT /api/tickets/:id/listing`: changes all tickets of the listing, or none. An omitted member stays, and `null`
-/// removes the note or the face value.
+/// removes it.
 #[utoipa::path(
     put, path = "/api/tickets/{id}/listing", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     request_body = ListingBody, responses((status = 200, description = "The listing", body = ListingView))

@@ -2,12 +2,13 @@
 //! told. By an operator. Since version 12 of the cluster.
 //!
 //! - A locked ticket goes when its lock ends, unless its buyer pays first. A sold one is refunded instead.
+//! - An offer to the next in line ends at once, and the line closes.
 //! - The seller cannot put it on sale again until an operator sends `UnbarTickets`. That puts nothing on sale, because
 //!   only the seller knows whether they still have the ticket.
 //!
 //! Story: "an operator withdraws a listing".
 
-use crate::entities::{Holding, Ticket};
+use crate::entities::{Holding, LeftReason, PlaceStatus, Ticket};
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::event::News;
 use crate::id::TicketId;
@@ -57,7 +58,7 @@ fn named<S: Write>(entry: &mut Entry<S>, id: TicketId, with_listing: bool) -> Re
     Ok(tickets)
 }
 
-/// Changes the tickets, and tells their seller once.
+/// Changes the tickets, ends their offers, and tells their seller once.
 fn change<S: Write>(
     entry: &mut Entry<S>,
     tickets: Vec<(TicketId, Ticket)>,
@@ -67,6 +68,9 @@ fn change<S: Write>(
     let Some((first, seller)) = tickets.first().map(|(id, ticket)| (*id, ticket.seller)) else { return unchanged() };
     for (id, mut ticket) in tickets {
         entry.update_ticket(id, &mut ticket, None, &change)?;
+        if let Holding::Offered { place, .. } = ticket.holding {
+            entry.end_offer(id, &mut ticket, place, PlaceStatus::Left(LeftReason::Closed))?;
+        }
     }
     entry.notify(seller, news(first))?;
     Ok(Reply::Done)

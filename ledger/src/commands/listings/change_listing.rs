@@ -1,14 +1,17 @@
 //! `ChangeListing`: changes all tickets of a listing in one step, or none. By their seller. Since version 12 of the
 //! cluster. A ticket that was listed alone is its own listing.
 //!
-//! - The price, the note and the face value change on the tickets that are on sale or locked. A locked one gets the price
-//!   at its release, and its buyer is shown a new note or face value before they pay.
+//! - The price changes on the tickets that are on sale or locked. A locked one gets it at its release.
+//! - The note and the face value change on all unsold tickets, so that none comes back on sale without them. The buyer of
+//!   a locked one is shown them before they pay.
+//! - The event changes on sold tickets too, as `correct_listing.rs` describes.
 //! - A withdrawal takes a locked ticket off sale at its release. A relisting leaves out tickets that were refunded, or
 //!   that an operator has withdrawn.
 //! - The split rule applies to new orders. A ticket that was listed alone has none.
 //!
 //! Stories: "a seller changes a whole listing", "buyers see a note and the face value".
 
+use super::correct_listing::correct;
 use crate::command::ListingChange;
 use crate::entities::{Holding, Permission, Remarks, Ticket};
 use crate::entry::{Caller, Decided, Entry, Stop};
@@ -34,14 +37,22 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     check_remarks(&remarks_after(change, Remarks::default()))?;
     let price_minor = change.price.map(|price| price_minor(price, named.currency)).transpose()?;
     entry.all_or_nothing(|entry| {
-        let (mut has_offer, mut has_changed) = (false, false);
+        let (mut has_unsold, mut has_offer, mut has_changed) = (false, false, false);
         for other in named.listed_with(id) {
+            if let Some(correction) = &change.correction {
+                has_changed |= correct(entry, other, correction)?;
+            }
             let mut ticket = entry.ticket_seen(other)?.ok_or(Refusal::TicketNotFound { ticket: other })?;
-            let is_offered = is_offered(&ticket, change) && !entry.is_cancelled(ticket.show)?;
+            let is_unsold = ticket.is_unsold_loose() && !entry.is_cancelled(ticket.show)?;
+            let is_offered = is_unsold && is_offered(&ticket, change);
+            has_unsold |= is_unsold;
             has_offer |= is_offered;
             let apply = |ticket: &mut Ticket| {
                 if let Some((group, split)) = ticket.tagged.group.as_mut().zip(change.split) {
                     group.split = split;
+                }
+                if is_unsold {
+                    change_remarks(ticket, change);
                 }
                 if is_offered {
                     change_offer(ticket, change, price_minor);
@@ -49,12 +60,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
             };
             has_changed |= change_one(entry, other, &mut ticket, apply)?;
         }
-        let needs_offer = price_minor.is_some()
-            || change.note.is_some()
-            || change.face_value_minor.is_some()
-            || change.on_sale == Some(true);
+        let lacks_offer = !has_offer && (price_minor.is_some() || change.on_sale == Some(true));
+        let lacks_unsold = !has_unsold && (change.note.is_some() || change.face_value_minor.is_some());
         match named.holding {
-            _ if has_offer || !needs_offer => {}
+            _ if !lacks_offer && !lacks_unsold => {}
             Holding::Sold { .. } => return Err(Refusal::TicketNotEditable { ticket: id }.into()),
             _ if named.tagged.barred.is_some() => return Err(ListingRefusal::Barred { ticket: id }.into()),
             _ => return Err(Refusal::TicketWithdrawn { ticket: id }.into()),
@@ -64,10 +73,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     })
 }
 
-/// Returns whether the ticket is on sale or locked, or is to be put on sale again.
+/// Returns whether an unsold ticket is on sale or locked, or is to be put on sale again.
 fn is_offered(ticket: &Ticket, change: &ListingChange) -> bool {
     let comes_back = change.on_sale == Some(true) && ticket.refunded.is_none();
-    ticket.is_unsold_loose() && ticket.tagged.barred.is_none() && (!ticket.withdrawn || comes_back)
+    ticket.tagged.barred.is_none() && (!ticket.withdrawn || comes_back)
 }
 
 fn remarks_after(change: &ListingChange, before: Remarks) -> Remarks {
@@ -77,16 +86,19 @@ fn remarks_after(change: &ListingChange, before: Remarks) -> Remarks {
     }
 }
 
+fn change_remarks(ticket: &mut Ticket, change: &ListingChange) {
+    let remarks = remarks_after(change, ticket.tagged.remarks());
+    if remarks != ticket.tagged.remarks() {
+        // A late payment for an earlier lock must not get this ticket.
+        (ticket.tagged, ticket.identity_version) = (ticket.tagged.with_remarks(remarks), ticket.version);
+    }
+}
+
 fn change_offer(ticket: &mut Ticket, change: &ListingChange, price_minor: Option<u64>) {
     match price_minor {
         Some(price_minor) if ticket.holding == Holding::Free => ticket.set_price(price_minor),
         Some(price_minor) => ticket.price_next_minor = Some(price_minor).filter(|next| *next != ticket.price_minor),
         None => {}
-    }
-    let remarks = remarks_after(change, ticket.tagged.remarks());
-    if remarks != ticket.tagged.remarks() {
-        // A late payment for an earlier lock must not get this ticket.
-        (ticket.tagged, ticket.identity_version) = (ticket.tagged.with_remarks(remarks), ticket.version);
     }
     match change.on_sale {
         Some(true) => (ticket.withdrawn, ticket.withdraw_at_release) = (false, false),
@@ -114,7 +126,10 @@ fn change_one<S: Write>(
         entry.check_seat(ticket.seller, &ticket.details)?;
         entry.check_face_value(after.price_minor, after.tagged.face_value_minor, after.currency)?;
     }
-    entry.check_new_face_value(ticket, &after)?;
+    // The relisting checks a withdrawn ticket, which may then get another price.
+    if !(ticket.withdrawn && after.withdrawn) {
+        entry.check_new_face_value(ticket, &after)?;
+    }
     let remarks = ticket.tagged.remarks();
     entry.change_ticket(id, ticket, None, apply)?;
     entry.follow_remarks(id, remarks, ticket)?;

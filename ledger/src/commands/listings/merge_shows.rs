@@ -3,7 +3,7 @@
 //!
 //! - Both shows are open, and neither is cancelled, suspended or has begun. The target is not merged itself, and its
 //!   tickets have not all moved away.
-//! - From the first command on, the old show is not listed, takes no ticket and grants no lock.
+//! - From the first command on, the old show is not listed, takes no ticket, and grants no lock or offer.
 //! - One command moves a batch, as `entry/listings/relocation.rs` describes, and is repeated until it changes nothing.
 //!   Withdrawn tickets and their sellers' gates move too. A ticket stays if the target has its seat, and so do the rest
 //!   of its order, and of its listing if that has a rule.
@@ -11,7 +11,7 @@
 //!   the show that it has come from, although it otherwise keeps the name of its event.
 //!
 //! Stories: "an operator merges two open shows", "a merge needs two coming open shows", "a batch of a merge parts no
-//! order", "a wrong merge is lifted".
+//! order", "a ticket that a merge leaves behind is offered to nobody", "a wrong merge is lifted".
 
 use crate::entities::Show;
 use crate::entry::listings::relocation::Destination;

@@ -2,7 +2,7 @@
 //!
 //! - A repeated command returns the buyer's present place.
 //! - Rejected if the ticket is free, or can never be sold to this buyer. Such a ticket is their own, sold, withdrawn or
-//!   about to be, past its end of sale, or of a banned seller.
+//!   about to be, past its end of sale, left behind by a merge, or of a banned seller.
 //! - A ticket that was listed together with others has no line, because an offer is for one ticket.
 //! - The number of places is bounded for each ticket and each user.
 //!
@@ -29,6 +29,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId)
         return Ok(Reply::Place { place, ticket: id, version });
     }
     check_waited_for(entry, user_id, id, &ticket)?;
+    ticket.show.map_or(Ok(()), |show| entry.check_not_merged(show))?;
     if ticket.tagged.group.is_some() {
         return Err(ListingRefusal::NoLine { ticket: id }.into());
     }

@@ -49,7 +49,12 @@ impl<S: Write> Entry<'_, S> {
         }
     }
 
-    /// Rejects a new ticket or a new lock in a show that was merged into another.
+    /// Returns whether a ticket's show was merged into another.
+    pub fn is_merged(&mut self, show: Option<ShowId>) -> Result<bool, StoreError> {
+        show.map_or(Ok(false), |id| Ok(self.show_required(id)?.tagged.merged_into.is_some()))
+    }
+
+    /// Rejects a new ticket, lock or place in line in a show that was merged into another.
     pub fn check_not_merged(&mut self, show: ShowId) -> Result<(), Stop> {
         let into = self.show_required(show)?.tagged.merged_into;
         into.map_or(Ok(()), |into| Err(ListingRefusal::ShowMerged { into }.into()))
@@ -59,11 +64,10 @@ impl<S: Write> Entry<'_, S> {
     pub fn check_listings(&mut self, picks: &[Pick]) -> Result<(), Stop> {
         let mut checked: Vec<TicketId> = Vec::new();
         for Pick { id, ticket, .. } in picks.iter().filter(|pick| pick.ticket.allocation.is_none()) {
-            // It may still be offered to the next in line.
-            if ticket.tagged.barred.is_some() {
-                return Err(Refusal::TicketWithdrawn { ticket: *id }.into());
+            // An offer from before the merge holds, like a lock.
+            if let Some(show) = ticket.show.filter(|_| !matches!(ticket.holding, Holding::Offered { .. })) {
+                self.check_not_merged(show)?;
             }
-            ticket.show.map_or(Ok(()), |show| self.check_not_merged(show))?;
             if ticket.split() == Split::Any || checked.contains(id) {
                 continue;
             }

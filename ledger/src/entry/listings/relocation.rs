@@ -10,7 +10,7 @@ use crate::entities::{Door, Gate, Holding, ShowDetails, Split, StockClass, Ticke
 use crate::entry::{Entry, settle};
 use crate::event::News;
 use crate::id::{GateId, OrderId, ShowId, TicketId, UserId};
-use crate::identity::{self, normalised};
+use crate::identity;
 use crate::limits::GATES_PER_DOOR_MAX;
 use crate::outcome::Refusal;
 use crate::storage::keys::{self, ShowTicketKey};
@@ -45,13 +45,10 @@ impl Destination {
             Destination::Start(starts_ms) => return ticket.details.starts_ms = Some(*starts_ms),
             Destination::Show(_, target) => target,
         };
+        ticket.rename_event(&target.name);
         let details = &mut ticket.details;
-        if details.event_name.as_deref().map(normalised) == Some(normalised(&ticket.title)) {
-            ticket.title.clone_from(&target.name);
-        }
         let was_ms = details.starts_ms.unwrap_or(target.starts_ms);
         details.sale_ends_ms = identity::sale_end_after_move([details.sale_ends_ms; 2], was_ms, target.starts_ms);
-        details.event_name = Some(target.name.clone());
         details.venue = Some(target.venue.clone()).filter(|venue| !venue.is_empty());
         details.starts_ms = Some(target.starts_ms);
         ticket.timing.zone = target.zone.clone().or(ticket.timing.zone.take());

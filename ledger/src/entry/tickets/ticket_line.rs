@@ -51,7 +51,11 @@ impl<S: Write> Entry<'_, S> {
         }
         let sale_ends_ms = ticket.sale_ends_ms(self.state.meta.version).unwrap_or(u64::MAX);
         let offered = ticket.waiting > 0 && !ticket.closing && !ticket.withdraw_at_release;
-        if !offered || sale_ends_ms <= self.now_ms() || self.is_cancelled(ticket.show)? {
+        if !offered
+            || sale_ends_ms <= self.now_ms()
+            || self.is_cancelled(ticket.show)?
+            || self.is_merged(ticket.show)?
+        {
             self.update_ticket(id, ticket, about, |ticket| release(ticket, Holding::Free))?;
             return self.close_line(id, ticket);
         }

@@ -1,6 +1,6 @@
 //! Generates the commands of listings and of the operator's catalogue.
 
-use holdfast_ledger::command::{Command, ListingChange};
+use holdfast_ledger::command::{Command, DetailsEdit, ListingChange, ListingCorrection};
 use holdfast_ledger::entities::{FaceValues, Split, TicketFields, Timing};
 use holdfast_ledger::id::ShowId;
 use proptest::collection::vec;
@@ -25,8 +25,15 @@ pub fn commands() -> BoxedStrategy<Command> {
             note,
             face_value_minor,
             on_sale,
+            correction: None,
         });
-    let change = (ticket(), change).prop_map(|(ticket, change)| Command::ChangeListing { ticket, change });
+    let correction = new_ticket().prop_map(|new| {
+        let details = DetailsEdit { seat: None, ..new.details.into() };
+        Box::new(ListingCorrection { details, ..Default::default() })
+    });
+    let change = (ticket(), change, maybe(correction)).prop_map(|(ticket, change, correction)| {
+        Command::ChangeListing { ticket, change: ListingChange { correction, ..change } }
+    });
     let rule = select(&[FaceValues::Optional, FaceValues::Required, FaceValues::HighestPrice][..]);
     let of_operators = (0..5u8, ticket(), (id(), id()), any::<bool>(), name(), rule).prop_map(
         |(kind, ticket, (show, into), with_listing, reason, rule)| {

@@ -3,7 +3,7 @@
 //! | line | meaning |
 //! |---|---|
 //! | `ann: together whole 1 2 [price=20] [note=…] [face=1500] [sent=true] [ids="a b"] [event=… starts=…]` | seats of row A as one listing, which is `any`, `no_single` or `whole` |
-//! | `ann: change_listing t1 [price=…] [split=…] [note=…] [face=…] [on_sale=false]` | a change of all its tickets |
+//! | `ann: change_listing t1 [price=…] [split=…] [note=…] [face=…] [on_sale=false] [event=… starts=…]` | a change of all its tickets |
 //! | `ann: remark t1 [note=…] [face=…]` | an edit of one |
 //! | `face_values optional\|required\|highest` | the operator's rule |
 //! | `bar t1 "Reason" [listing=true]`, `unbar t1 [listing=true]` | an operator's withdrawal, and its end |
@@ -12,7 +12,7 @@
 
 use std::fmt::Write as _;
 
-use holdfast_ledger::command::{Command, Edit, ListingChange, NewTicket, TicketEdit};
+use holdfast_ledger::command::{Command, Edit, ListingChange, ListingCorrection, NewTicket, TicketEdit};
 use holdfast_ledger::entities::{FaceValues, Remarks, Split, TicketDetails, TicketFields};
 use holdfast_ledger::id::{ShowId, TicketId};
 use holdfast_ledger::money::Currency;
@@ -46,6 +46,8 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 note: removable(arguments, "note")?,
                 face_value_minor: removable(arguments, "face")?,
                 on_sale: value(arguments, "on_sale")?,
+                correction: details(arguments)?
+                    .map(|details| Box::new(ListingCorrection { details: details.into(), ..Default::default() })),
             },
         },
         "remark" => Edit::Ticket(TicketEdit {
@@ -133,7 +135,7 @@ impl<S: Write> Story<S> {
                 let id = TicketId(subject(arguments, self)?);
                 let ticket = query::ticket(state, id)?.ok_or("no ticket")?;
                 let listing = query::listing(state, id, &ticket)?;
-                let quantities = query::listing_quantities(state, &ticket, &listing, now_ms);
+                let quantities = query::listing_quantities(state, &ticket, &listing, now_ms)?;
                 writeln!(told, "{} sells {quantities:?}", words(ticket.split()))?;
                 for (id, ticket) in listing {
                     let shown = self.names.show(state.store(), &self.names.of(id.0))?;
@@ -144,7 +146,8 @@ impl<S: Write> Story<S> {
             "merge_effect" => {
                 let (show, into) = (ShowId(subject(arguments, self)?), ShowId(subject(arguments, self)?));
                 let target = query::show(state, into)?.ok_or("no show")?;
-                let effect = query::merge_effect(state, show, (into, &target), now_ms)?;
+                let source = query::show(state, show)?.ok_or("no show")?;
+                let effect = query::merge_effect(state, (show, &source), (into, &target), now_ms)?;
                 writeln!(told, "buyers {:?}", effect.buyers)?;
                 for (ticket, _, _, deadline_ms) in effect.deadlines {
                     writeln!(told, "{} is to be sent by {}", self.names.of(ticket.0), time(deadline_ms))?;

@@ -1,7 +1,9 @@
 //! The steps of listings and of the operator's catalogue. They belong to the topic of loose tickets.
 
 use holdfast_ledger::command::Command::*;
-use holdfast_ledger::command::{self, ListingChange, NewPicture, NewTicket, Seen, TicketEdit, Wanted};
+use holdfast_ledger::command::{
+    self, ListingChange, ListingCorrection, NewPicture, NewTicket, Seen, TicketEdit, Wanted,
+};
 use holdfast_ledger::entities::{FaceValues, Holding, Picture, Split, Ticket, TicketDetails, TicketFields};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::tables::Table;
@@ -55,6 +57,9 @@ pub fn change(w: &World) -> Sent {
         note: w.maybe(note(w)),
         face_value_minor: w.maybe(face_value(w)),
         on_sale: w.maybe(!w.one_in(3)),
+        correction: w.one_in(4).then(|| {
+            Box::new(ListingCorrection { details: TicketDetails { seat: None, ..details(w) }.into(), ..none() })
+        }),
     };
     let edit = TicketEdit { ticket, note: Some(note(w)), face_value_minor: change.face_value_minor, ..none() };
     let whole = ChangeListing { ticket, change };
