@@ -353,6 +353,8 @@ fn libraries(selection: &str) -> BTreeSet<String> {
 #[test]
 fn libraries_are_compiled_with_one_set_of_features() {
     let shared = libraries("--workspace --edges normal,build,dev");
+    let linked = |selection: &str| libraries(&selection.replace("build", "no-proc-macro"));
+    let linked_by_all = linked("--workspace --edges normal,build,dev");
     let tests =
         ["raft", "events", "api", "services"].map(|name| format!("-p holdfast-{name} --edges normal,build,dev"));
     let selected = tests.iter().map(String::as_str).chain(["-p holdfast --edges normal,build"]);
@@ -364,6 +366,8 @@ fn libraries_are_compiled_with_one_set_of_features() {
             again.is_empty(),
             "{selection}: give these the workspace's features in dev/features/Cargo.toml: {again:#?}"
         );
+        let only_in_macros = &(&compiled & &linked_by_all) - &linked(&selection);
+        assert!(only_in_macros.is_empty(), "{selection}: let dev/features/Cargo.toml depend on {only_in_macros:#?}");
     }
     assert!(!libraries("-p holdfast-raft --edges normal").is_subset(&shared), "other features would be seen");
 }
