@@ -365,6 +365,8 @@ features! {
     UnpaidTills = 12,
     /// A later list gives an imported ticket its missing price.
     LatePrices = 12,
+    /// New addresses share the rows of their domain in the index of addresses.
+    SharedDomains = 12,
     /// Loose tickets are listed together, and have a note and a face value. Operators withdraw them, give open shows
     /// pictures, and merge those.
     Listings = 12,

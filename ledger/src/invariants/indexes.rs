@@ -8,6 +8,7 @@ pub(super) const INDEXES: &[Table] = &[
     Table::Personal,
     Table::UsersByEmail,
     Table::UsersByEmailPart,
+    Table::DomainsByPart,
     Table::TicketsAvailable,
     Table::TicketsBySeller,
     Table::TicketsByExternalId,

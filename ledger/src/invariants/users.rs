@@ -62,6 +62,11 @@ impl<S: Read> Scan<'_, S> {
         if self.state.email_is_indexed(id) {
             let parts = self.state.stored_email_keys(id, &personal.email)?;
             parts.iter().try_for_each(|part| self.index(Table::UsersByEmailPart, part, &()))?;
+            if let Some(domain) = self.state.shared_domain(&personal.email)
+                && self.state.ids_under(Table::UsersByEmailPart, &domain.members(), 1)? == [id.0]
+            {
+                domain.keys().iter().try_for_each(|part| self.index(Table::DomainsByPart, part, &()))?;
+            }
         }
         self.holds(personal.password_hash.is_empty() == user.guest.is_some(), || {
             format!("user {id} is a guest with a password, or an account without one")

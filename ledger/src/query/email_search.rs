@@ -4,16 +4,17 @@ use super::orders::orders_of_user;
 use super::pages::{Cursor, List, Page, id_at_end, step};
 use crate::email;
 use crate::entities::{Order, Personal, User};
-use crate::entry::accounts::email_index::{AddressKeys, SUFFIX_BYTES_MIN, search_prefixes};
+use crate::entry::accounts::email_index::{ACE_PREFIX, Domain, SUFFIX_BYTES_MIN, search_prefixes, truncated};
 use crate::id::{ID_BYTES, OrderId, UserId};
 use crate::limits::{PAGE_ROWS_MAX, STEP_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
-/// The beginning of a domain label that is stored in Punycode (RFC 5890, 2.3.2.1).
-const ACE_PREFIX: &str = "xn--";
+/// The first byte of a cursor among the members of domains. No text has it. A key of `DomainsByPart` follows, and then
+/// the last member.
+const AMONG_DOMAINS: u8 = 0xff;
 
 /// A search for a part of an address, regardless of case.
 #[derive(Clone, Copy)]
@@ -40,17 +41,22 @@ pub fn users_by_email_part<S: Read>(
         |address: &str| has_part(address) || (address.contains(ACE_PREFIX) && has_part(&(search.shown)(address)));
     if part.len() < SUFFIX_BYTES_MIN || !state.emails_are_indexed() {
         let list = List { table: Table::Personal, prefix: &[], order: Direction::Descending };
-        return step(state, &list, after, limit, |key| found(state, list.table, key, |_, address| fits(address)));
+        return step(state, &list, after, limit, |key| found(state, list.table, key, |_, address| Ok(fits(address))));
     }
     // One cursor serves all ranges, because they are read in the order of their keys.
     let mut prefixes: Vec<_> = search_prefixes(&part).chain(search_prefixes(ACE_PREFIX)).collect();
     prefixes.sort_unstable();
     prefixes.dedup_by(|later, earlier| later.starts_with(earlier));
     // An address with keys in several ranges is listed at its first one.
-    let first_key = |user, address: &str| {
+    let first_key = |user, address: &str| -> Result<Option<Vec<u8>>, StoreError> {
         let is_searched = |key: &Vec<u8>| prefixes.iter().any(|prefix| key.starts_with(prefix));
-        AddressKeys::of(user, address).needed.into_iter().find(is_searched)
+        Ok(state.stored_email_keys(user, address)?.into_iter().find(is_searched))
     };
+    let in_domain = truncated(part.as_bytes());
+    if let Some([AMONG_DOMAINS, position @ ..]) = after.map(Cursor::key) {
+        let fits = |user, address: &str| Ok(fits(address) && first_key(user, address)?.is_none());
+        return members(state, in_domain, position, limit, fits);
+    }
     let (mut rows, mut scanned) = (Vec::new(), 0);
     for prefix in &prefixes {
         let list = List { table: Table::UsersByEmailPart, prefix, order: Direction::Ascending };
@@ -63,7 +69,7 @@ pub fn users_by_email_part<S: Read>(
         let more = step(state, &list, after, limit - rows.len(), |key| {
             scanned += 1;
             found(state, list.table, key, |user, address| {
-                fits(address) && first_key(user, address).is_some_and(|first| first == key)
+                Ok(fits(address) && first_key(user, address)?.is_some_and(|first| first == key))
             })
         })?;
         rows.extend(more.rows);
@@ -71,7 +77,41 @@ pub fn users_by_email_part<S: Read>(
             return Ok(Page { rows, next: more.next });
         }
     }
-    Ok(Page { rows, next: None })
+    Ok(Page { rows, next: next_domain(state, in_domain, in_domain)? })
+}
+
+/// Returns the cursor before the members of the first domain with `part`, from a key of `DomainsByPart` on.
+fn next_domain<S: Read>(state: &State<S>, part: &[u8], from: &[u8]) -> Result<Option<Cursor>, StoreError> {
+    let to = prefix_end(part);
+    let rows = state.store().range(Table::DomainsByPart, from, to.as_deref(), Direction::Ascending, 1)?;
+    Ok(rows.first().map(|(key, _)| Cursor::at(&[&[AMONG_DOMAINS][..], &key[..], &[0; ID_BYTES]].concat())))
+}
+
+/// Returns a step of the members of the domain at `position`.
+fn members<S: Read>(
+    state: &State<S>,
+    part: &[u8],
+    position: &[u8],
+    limit: usize,
+    fits: impl Fn(UserId, &str) -> Result<bool, StoreError>,
+) -> Result<Page<Found>, StoreError> {
+    let mut page = Page { rows: Vec::new(), next: None };
+    let Some((key, last)) = position.split_last_chunk::<ID_BYTES>().filter(|(key, _)| key.starts_with(part)) else {
+        return Ok(page);
+    };
+    let domain = Domain::in_key(key);
+    // A domain that has the part twice is listed at its first key.
+    if domain.keys().into_iter().find(|key| key.starts_with(part)).is_some_and(|first| first == key) {
+        let prefix = domain.members();
+        let list = List { table: Table::UsersByEmailPart, prefix: &prefix, order: Direction::Ascending };
+        let after = Cursor::at(&[&prefix[..], &last[..]].concat());
+        page = step(state, &list, Some(&after), limit, |key| found(state, list.table, key, &fits))?;
+    }
+    let next = match page.next.as_ref().and_then(|next| next.key().last_chunk::<ID_BYTES>()) {
+        Some(last) => Some(Cursor::at(&[&[AMONG_DOMAINS][..], key, &last[..]].concat())),
+        None => next_domain(state, part, &[key, &[0]].concat())?,
+    };
+    Ok(Page { rows: page.rows, next })
 }
 
 /// Returns the user at the end of `key`, if their address fits.
@@ -79,11 +119,11 @@ fn found<S: Read>(
     state: &State<S>,
     table: Table,
     key: &[u8],
-    fits: impl Fn(UserId, &str) -> bool,
+    fits: impl Fn(UserId, &str) -> Result<bool, StoreError>,
 ) -> Result<Option<Found>, StoreError> {
     let id = UserId(id_at_end(table, key)?);
     let personal: Personal = state.row_required(Table::Personal, id.as_bytes())?;
-    if personal.email.is_empty() || !fits(id, &personal.email) {
+    if personal.email.is_empty() || !fits(id, &personal.email)? {
         return Ok(None);
     }
     Ok(Some((id, state.row_required(Table::Users, id.as_bytes())?, personal)))

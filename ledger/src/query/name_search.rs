@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::pages::id_at_end;
 use crate::email;
 use crate::entities::{Order, Personal};
-use crate::entry::accounts::email_index::{SUFFIX_BYTES_MIN, search_prefixes};
+use crate::entry::accounts::email_index::{Domain, SUFFIX_BYTES_MIN, search_prefixes, truncated};
 use crate::entry::box_office::buyer_names::{name_words, other_spelling, word_prefix};
 use crate::id::{ID_BYTES, Id, OrderId};
 use crate::limits::{PAGE_SCAN_MAX, STEP_SCAN_MAX};
@@ -69,7 +69,15 @@ impl Term {
                 names.extend(state.keys(Table::OrdersByName, &prefix, max + 1)?);
             }
         }
-        for prefix in self.in_address.iter().flat_map(|part| search_prefixes(part)) {
+        let mut prefixes = Vec::new();
+        if let Some(part) = &self.in_address {
+            let domains = state.keys(Table::DomainsByPart, truncated(part.as_bytes()), max + 1)?;
+            if domains.len() > max {
+                return Ok(None);
+            }
+            prefixes.extend(search_prefixes(part).chain(domains.iter().map(|key| Domain::in_key(key).members())));
+        }
+        for prefix in prefixes {
             let found = state.ids_under(Table::UsersByEmailPart, &prefix, max + 1)?;
             users.extend(&found);
             if found.len().max(users.len()) > max {

@@ -207,7 +207,10 @@ tables! {
     /// `()` → the shop's logo, a [`Picture`](crate::entities::Picture). At most one row.
     Logo = 131,
     /// suffix of the folded email, 0, user → `()`, also for guests. Erased with `Personal`.
+    /// Since version 12 of the cluster, the suffixes in a domain have one row: `@` and the domain, 1, user.
     UsersByEmailPart = 132,
+    /// suffix of a folded domain, 0, `@` and the domain → `()`, while it has such a row. Since version 12 of the cluster.
+    DomainsByPart = 129,
     /// order, refund → [`OrderRefund`](crate::entities::OrderRefund).
     Refunds = 80,
     /// lane, order → `()`, for orders with an owed refund that waits only for its turn.

@@ -4,6 +4,8 @@
 //! character before it, and a search tries each such character. An address that was indexed below version 9 also has
 //! rows for its other suffixes, which no search needs.
 //!
+//! Since version 12, the addresses at one [`Domain`] share the rows of its suffixes. Older addresses keep their own.
+//!
 //! After the raise to version 6, the sweep indexes the existing users in the order of their ids, and commands leave the
 //! users beyond its cursor to it.
 
@@ -30,29 +32,39 @@ const GUESSED: &[u8] = b".0123456789@abcdefghijklmnopqrstuvwxyz";
 
 type Keys = BTreeSet<Vec<u8>>;
 
-fn truncated(text: &[u8]) -> &[u8] {
+/// The beginning of a domain label that is stored in Punycode (RFC 5890, 2.3.2.1).
+pub(crate) const ACE_PREFIX: &str = "xn--";
+
+pub(crate) fn truncated(text: &[u8]) -> &[u8] {
     &text[..text.len().min(SUFFIX_BYTES_MAX)]
 }
 
-/// The keys of a user with an address.
+/// The keys of the suffixes of a text.
 #[derive(Default)]
-pub(crate) struct AddressKeys {
-    pub needed: Keys,
+struct SuffixKeys {
+    needed: Keys,
     /// The further keys that an address gets below version 9.
-    pub redundant: Keys,
+    redundant: Keys,
 }
 
-impl AddressKeys {
-    pub fn of(user: UserId, address: &str) -> AddressKeys {
-        let (folded, mut keys, mut is_covered) = (email::folded(address), AddressKeys::default(), false);
-        let suffixes = folded.char_indices().map(|(at, _)| &folded.as_bytes()[at..]);
+impl SuffixKeys {
+    /// Returns those of the suffixes that begin in the first `bytes` bytes. Each key ends with `owner`.
+    fn of(folded: &str, bytes: usize, owner: &[u8]) -> SuffixKeys {
+        let mut keys = SuffixKeys::default();
+        let mut is_covered = false;
+        let suffixes = folded[..bytes].char_indices().map(|(at, _)| &folded.as_bytes()[at..]);
         for suffix in suffixes.filter(|suffix| suffix.len() >= SUFFIX_BYTES_MIN) {
-            let key = [truncated(suffix), &[0], user.as_bytes()].concat();
+            let key = [truncated(suffix), &[0], owner].concat();
             if is_covered { &mut keys.redundant } else { &mut keys.needed }.insert(key);
             is_covered = !is_covered && GUESSED.contains(&suffix[0]);
         }
         keys.redundant.retain(|key| !keys.needed.contains(key));
         keys
+    }
+
+    fn of_address(user: UserId, address: &str) -> SuffixKeys {
+        let folded = email::folded(address);
+        SuffixKeys::of(&folded, folded.len(), user.as_bytes())
     }
 
     fn into_keys(mut self, with_redundant: bool) -> Keys {
@@ -63,7 +75,47 @@ impl AddressKeys {
     }
 }
 
-/// Returns prefixes of keys. Each address that contains `part` has a needed key with one of them.
+/// The folded end of an address, from its `@`. Its suffixes have rows in `DomainsByPart` while it has a member.
+pub(crate) struct Domain(String);
+
+impl Domain {
+    /// Returns `None` for an address with Punycode, which every search has to read.
+    pub fn of(address: &str) -> Option<Domain> {
+        let folded = email::folded(address);
+        folded.rfind('@').filter(|_| !folded.contains(ACE_PREFIX)).map(|at| Domain(folded[at..].into()))
+    }
+
+    /// Returns the domain that a key of `DomainsByPart` ends with.
+    pub fn in_key(key: &[u8]) -> Domain {
+        Domain(String::from_utf8_lossy(key.rsplit(|byte| *byte == 0).next().unwrap_or_default()).into())
+    }
+
+    /// Returns its keys in `DomainsByPart`, one for every suffix.
+    pub fn keys(&self) -> Keys {
+        let name = self.0.trim_start_matches('@');
+        SuffixKeys::of(name, name.len(), self.0.as_bytes()).into_keys(true)
+    }
+
+    /// Returns the prefix of its members' keys in `UsersByEmailPart`.
+    pub fn members(&self) -> Vec<u8> {
+        [self.0.as_bytes(), &[1]].concat()
+    }
+
+    pub fn member_key(&self, user: UserId) -> Vec<u8> {
+        [&self.members()[..], user.as_bytes()].concat()
+    }
+
+    /// Returns all keys of a member in `UsersByEmailPart`.
+    fn keys_of_member(&self, user: UserId, address: &str) -> Keys {
+        let folded = email::folded(address);
+        let mut keys = SuffixKeys::of(&folded, folded.len() - self.0.len(), user.as_bytes()).needed;
+        keys.insert(self.member_key(user));
+        keys
+    }
+}
+
+/// Returns prefixes of keys. Each address that contains `part` has a key with one of them, or is a member of a
+/// domain that contains it.
 pub(crate) fn search_prefixes(part: &str) -> impl Iterator<Item = Vec<u8>> {
     let guesses = GUESSED.iter().map(std::slice::from_ref).chain([&[][..]]);
     guesses.map(|before| truncated(&[before, part.as_bytes()].concat()).to_vec())
@@ -72,7 +124,12 @@ pub(crate) fn search_prefixes(part: &str) -> impl Iterator<Item = Vec<u8>> {
 impl<S: Read> State<S> {
     /// Returns the keys that the index has for a user's current address.
     pub(crate) fn stored_email_keys(&self, user: UserId, address: &str) -> Result<Keys, StoreError> {
-        let keys = AddressKeys::of(user, address);
+        if let Some(domain) = self.shared_domain(address)
+            && self.store.get(Table::UsersByEmailPart, &domain.member_key(user))?.is_some()
+        {
+            return Ok(domain.keys_of_member(user, address));
+        }
+        let keys = SuffixKeys::of_address(user, address);
         let has_redundant = match keys.redundant.first() {
             Some(key) if Feature::SparseEmailIndex.enabled(self.meta.version) => {
                 self.store.get(Table::UsersByEmailPart, key)?.is_some()
@@ -80,6 +137,11 @@ impl<S: Read> State<S> {
             _ => true,
         };
         Ok(keys.into_keys(has_redundant))
+    }
+
+    /// Returns the domain of which a new address becomes a member.
+    pub(crate) fn shared_domain(&self, address: &str) -> Option<Domain> {
+        Feature::SharedDomains.enabled(self.meta.version).then(|| Domain::of(address)).flatten()
     }
 
     /// Returns whether the index has this user's address.
@@ -96,16 +158,36 @@ impl<S: Read> State<S> {
 impl<S: Write> Entry<'_, S> {
     /// Follows a change of a user's address. The empty string stands for no address.
     pub fn index_email(&mut self, user: UserId, before: &str, after: &str) -> Result<(), StoreError> {
-        if !self.state.email_is_indexed(user) {
-            return Ok(());
-        }
-        let (before, after) = (self.state.stored_email_keys(user, before)?, self.new_email_keys(user, after));
-        before.difference(&after).try_for_each(|key| self.state.unmark(Table::UsersByEmailPart, key))?;
-        after.difference(&before).try_for_each(|key| self.state.mark(Table::UsersByEmailPart, key))
+        if self.state.email_is_indexed(user) { self.move_email_keys(user, before, after) } else { Ok(()) }
     }
 
-    fn new_email_keys(&self, user: UserId, address: &str) -> Keys {
-        AddressKeys::of(user, address).into_keys(!self.has(Feature::SparseEmailIndex))
+    fn move_email_keys(&mut self, user: UserId, before: &str, after: &str) -> Result<(), StoreError> {
+        let old = self.state.stored_email_keys(user, before)?;
+        let new = match self.state.shared_domain(after) {
+            Some(domain) => {
+                self.list_domain(&domain, true)?;
+                domain.keys_of_member(user, after)
+            }
+            None => SuffixKeys::of_address(user, after).into_keys(!self.has(Feature::SparseEmailIndex)),
+        };
+        old.difference(&new).try_for_each(|key| self.state.unmark(Table::UsersByEmailPart, key))?;
+        new.difference(&old).try_for_each(|key| self.state.mark(Table::UsersByEmailPart, key))?;
+        if let Some(domain) = self.state.shared_domain(before)
+            && self.state.keys(Table::UsersByEmailPart, &domain.members(), 1)?.is_empty()
+        {
+            self.list_domain(&domain, false)?;
+        }
+        Ok(())
+    }
+
+    /// Writes or deletes the rows of a domain, unless that is done.
+    fn list_domain(&mut self, domain: &Domain, is_listed: bool) -> Result<(), StoreError> {
+        for key in domain.keys() {
+            if self.state.set_mark(Table::DomainsByPart, &key, is_listed)? == is_listed {
+                break;
+            }
+        }
+        Ok(())
     }
 
     /// Indexes the next users from before version 6.
@@ -117,9 +199,7 @@ impl<S: Write> Entry<'_, S> {
         for (key, row) in &rows {
             last = UserId(keys::id_at(key, 0).ok_or_else(|| corrupt(Table::Personal, key, "short key"))?);
             let personal: Personal = decode(Table::Personal, key, row)?;
-            self.new_email_keys(last, &personal.email)
-                .iter()
-                .try_for_each(|key| self.state.mark(Table::UsersByEmailPart, key))?;
+            self.move_email_keys(last, "", &personal.email)?;
         }
         self.meta().shows.emails_upto = (rows.len() == limit).then_some(last);
         Ok(())

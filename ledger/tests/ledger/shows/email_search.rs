@@ -57,18 +57,27 @@ fn every_part_finds_exactly_the_addresses_that_have_it() {
     let mut addresses = [
         "Anna.Banana@example.com",
         "aaaaaaaaaaaaaaaaaaaaa+a_b@aaaa.example",
+        "bo@example.com",
+        "example@Example.com",
         "hannah@xn--mller-kva.example",
         "johanna@xn--mller-kva.example",
         "müller@example.org",
         "zoë.anna@annals.example",
     ];
     addresses.sort_unstable();
-    for version in [Feature::EmailIndex.since() - 1, Feature::SparseEmailIndex.since() - 1, Versions::SHIPPED.max] {
+    let [unindexed, dense, sparse] =
+        [Feature::EmailIndex, Feature::SparseEmailIndex, Feature::SharedDomains].map(|feature| feature.since() - 1);
+    let newest = Versions::SHIPPED.max;
+    for (version, is_raised) in [(unindexed, false), (dense, false), (sparse, false), (sparse, true), (newest, false)] {
         let mut shop = Shop::at(version);
         shop.must(&Actor::System, Command::EraseUser { user: id_of(&shop.seller) });
-        for address in addresses {
+        for (number, address) in addresses.into_iter().enumerate() {
+            if is_raised && number == 2 {
+                shop.must(&Actor::System, Command::RaiseVersion { to: newest, certificate: None });
+            }
             shop.user_at(address);
         }
+        shop.check();
         let forms = |address: &str| [address.to_lowercase(), (search("").shown)(address).to_lowercase()];
         for form in addresses.iter().flat_map(|address| forms(address)) {
             let characters: Vec<char> = form.chars().collect();
@@ -105,7 +114,7 @@ fn a_change_or_an_erasure_leaves_nothing_of_the_address() {
             .filter(|(table, key, _)| *table == Table::UsersByEmailPart && is_own(key))
             .count()
     };
-    assert_eq!([rows_of(&account), rows_of(&guest)], [16, 8]);
+    assert_eq!([rows_of(&account), rows_of(&guest)], [16, 4]);
     assert_eq!(shop.addresses("uokka", 1).0.len(), 2);
     shop.check();
     shop.must(&account, Command::ChangeEmail { email: "wombat@example.com".into() });
@@ -114,7 +123,19 @@ fn a_change_or_an_erasure_leaves_nothing_of_the_address() {
     for user in [id_of(&account), id_of(&guest), id_of(&shop.seller)] {
         shop.must(&Actor::System, Command::EraseUser { user });
     }
-    assert!(rows(shop.state.store()).iter().all(|(table, ..)| *table != Table::UsersByEmailPart));
+    let tables = [Table::UsersByEmailPart, Table::DomainsByPart];
+    assert!(rows(shop.state.store()).iter().all(|(table, ..)| !tables.contains(table)));
+}
+
+#[test]
+fn a_domain_is_found_until_its_last_address_leaves() {
+    let mut shop = Shop::at(Versions::SHIPPED.max);
+    let users = ["ann@wombat.example", "bo@wombat.example"].map(|address| shop.user_at(address));
+    for (user, left) in users.iter().zip([1, 0]) {
+        shop.must(user, Command::ChangeEmail { email: format!("moved{left}@quokka.example") });
+        shop.check();
+        assert_eq!(["ombat", "uokka"].map(|part| shop.addresses(part, 1).0.len()), [left, 2 - left]);
+    }
 }
 
 #[test]

@@ -128,6 +128,14 @@ fn finding_an_order_reads_as_many_rows_among_30_000_as_among_3_000() {
 }
 
 #[test]
+fn an_order_is_found_by_a_part_of_its_domain() {
+    let mut shop = Shop::with_show(10, 100);
+    shop.issue_to_guests(0..100);
+    let page = query::orders_of_show(&shop.state, &prepared(&shop.state, shop.show, ".io"), None, PAGE_ROWS);
+    assert_eq!(page.unwrap().rows.len(), PAGE_ROWS);
+}
+
+#[test]
 fn a_name_with_signs_is_found_as_it_was_entered() {
     let mut shop = Shop::with_show(10, 10);
     let names = ["Müller & Söhne GmbH", "Grundschule am Park - Klasse 4b"];
