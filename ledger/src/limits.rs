@@ -45,6 +45,8 @@ pub const PAGE_ROWS_MAX: usize = 100;
 pub const PAGE_SCAN_MAX: usize = 2_000;
 /// The number of index rows that one step of a search by staff passes over. It decides no command.
 pub const STEP_SCAN_MAX: usize = 100;
+/// The index rows that a search reads for one word. With more, it passes over its list, where matches then are frequent.
+pub const CANDIDATES_MAX: usize = 500;
 /// The number of indexed words of a ticket, in version 1 of the cluster.
 pub const WORDS_PER_TICKET_MAX: usize = 16;
 /// The number of indexed words of a title, since version 2.

@@ -2,8 +2,6 @@
 //!
 //! `apply.rs` applies entries, and `rows.rs` writes and hashes rows.
 
-use std::collections::BTreeSet;
-
 use crate::entities::{Deployment, PreferredLeaders, Quotas, ShopSettings};
 #[cfg(feature = "planted")]
 use crate::planted::{Bug, at_work};
@@ -23,7 +21,6 @@ pub struct State<S> {
     pub(crate) store: S,
     pub(crate) meta: Meta,
     pub(crate) fronts: Fronts,
-    pub(crate) organiser_words: NewWords,
     /// The buffer in which rows are encoded before they are hashed and stored.
     pub(crate) scratch: Vec<u8>,
     pub(crate) chunks: RowChunks,
@@ -76,16 +73,8 @@ pub(crate) struct Fronts {
     pub payout_ms: Option<u64>,
     /// The first time at which an awaited bank transfer is overdue.
     pub pay_by_ms: Option<u64>,
-    /// Whether older rows still wait for the indexes of version 12. Always exact.
-    pub is_filling: bool,
-}
-
-/// The words in the names of organisers that were written since some entry.
-#[derive(Debug, Default)]
-pub struct NewWords {
-    /// The log index of that entry. Once it changes, a reader collects the stored words again.
-    pub since: u64,
-    pub words: BTreeSet<String>,
+    /// The position of the fill's present source, while older rows wait for the indexes of version 12. Always exact.
+    pub fill_source: Option<u8>,
 }
 
 impl<S: Read> State<S> {
@@ -121,7 +110,6 @@ impl<S: Read> State<S> {
             store,
             meta,
             fronts,
-            organiser_words: NewWords::default(),
             scratch: Vec::new(),
             chunks: RowChunks::default(),
             replaced_rows: None,
@@ -142,7 +130,6 @@ impl<S: Read> State<S> {
     pub fn reload(&mut self) -> Result<(), StoreError> {
         let stored: Option<Meta> = self.row(Table::Meta, &[])?;
         self.meta = stored.unwrap_or_else(|| Meta { outbox_first: 1, version: FIRST, ..Meta::default() });
-        self.organiser_words = NewWords { since: self.meta.index, ..NewWords::default() };
         self.read_fronts()
     }
 
@@ -193,7 +180,7 @@ impl<S: Read> State<S> {
             || self.migration_is_due()
             || self.fronts.refunds_upto.is_some()
             || self.fronts.productions_upto.is_some()
-            || self.fronts.is_filling
+            || self.fronts.fill_source.is_some()
             || self.meta.shows.jobs_due > 0
             || self.reminder_is_due()
             || self.payouts_are_due()

@@ -20,7 +20,7 @@ use utoipa::IntoParams;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::no_body::OptionalBody;
-use crate::extract::paging::{LongListing, Paging};
+use crate::extract::paging::{LongListing, PAGES_MAX, Paging};
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
 use crate::routes::order_details::OrderDetails;
@@ -51,9 +51,9 @@ pub struct PartQuery {
     /// A substring of the buyer's email address, case-insensitive, instead of `q`. The orders are then grouped by
     /// buyer.
     part: Option<String>,
-    /// Words, instead of `q` and `part`. Each must begin a word of a name in the order, of its external id, or of a
-    /// ticket's title or event, or be at least 3 characters of the buyer's email address. They may also be a seat,
-    /// such as `C12` or `Stalls C 12`. This reads every order.
+    /// Words, instead of `q` and `part`. Each must begin a word of a name in the order, of its external id, of a loose
+    /// ticket's title or event, or of a show for which it is sold, or be at least 3 characters of the buyer's email
+    /// address. They may also be a seat, such as `C12` or `Stalls C 12`.
     words: Option<String>,
 }
 
@@ -164,8 +164,10 @@ async fn with_part(app: &App, listing: &Paging, part: &str, wanted: Wanted) -> R
 
 /// Responds with the orders that have all `words`.
 async fn with_words(app: &App, listing: &Paging, words: &str, wanted: Wanted) -> Result<Response, ApiError> {
+    let mut search = query::ShopSearch::new(words);
+    app.read_in_steps(PAGES_MAX, &mut |state: &Ledger| search.prepare(state)).await?;
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let mut page = query::orders_by_words(state, words, after, limit)?;
+        let mut page = query::orders_by_words(state, &search, after, limit)?;
         page.rows.retain(|(_, order)| wanted.has(order));
         Ok(page)
     };

@@ -27,6 +27,7 @@ pub(crate) mod rooms;
 pub(crate) mod shows;
 pub(crate) mod tickets;
 pub(crate) mod transfers;
+pub(crate) mod words;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -11,8 +11,8 @@ use crate::entities::{
     CancelReason, ImportFile, ImportKey, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Show, Ticket,
     Till,
 };
-use crate::entry::box_office::buyer_names::name_keys;
-use crate::entry::box_office::external_ids::external_id_key;
+use crate::entry::box_office::buyer_names::{name_keys, whole_shop};
+use crate::entry::box_office::external_ids::{external_id_key, external_id_words};
 use crate::entry::box_office::imports::import_key;
 use crate::entry::box_office::tills::{organiser_till_key, till_parts};
 use crate::id::{ID_BYTES, OrderId, ShowId, TicketId, UserId};
@@ -44,6 +44,11 @@ impl<S: Read> Scan<'_, S> {
         if let Some(external_id) = &order.tagged.external_id {
             let ticket: Ticket = self.state.row_required(Table::Tickets, order.lines[0].ticket.as_bytes())?;
             self.index(Table::OrdersByExternalId, &external_id_key(ticket.seller, external_id, id), &())?;
+            if self.state.is_indexed(Table::Orders, id.as_bytes())? {
+                external_id_words(external_id, id)
+                    .iter()
+                    .try_for_each(|key| self.index(Table::OrdersByName, key, &()))?;
+            }
         }
         if order.is_imported() && self.state.is_indexed(Table::Orders, id.as_bytes())? {
             let ticket: Ticket = self.state.row_required(Table::Tickets, order.lines[0].ticket.as_bytes())?;
@@ -111,8 +116,11 @@ impl<S: Read> Scan<'_, S> {
         key: &[u8],
         shows: &[ShowId],
     ) -> Result<BTreeSet<UserId>, StoreError> {
-        let mut organisers = BTreeSet::new();
-        for show in if self.state.is_indexed(source, key)? { shows } else { &[] } {
+        if !self.state.is_indexed(source, key)? {
+            return Ok(BTreeSet::new());
+        }
+        let mut organisers = BTreeSet::from([whole_shop()]);
+        for show in shows {
             organisers.extend(self.state.row_required::<Show>(Table::Shows, show.as_bytes())?.organiser);
         }
         Ok(organisers)

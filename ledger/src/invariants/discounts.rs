@@ -2,7 +2,7 @@
 
 use super::Scan;
 use crate::entities::{CodeId, Discount, Holding, Order, Ticket};
-use crate::entry::orders::discount_rows::category_keys;
+use crate::entry::orders::discount_rows::filled_rows;
 use crate::id::{DiscountId, ID_BYTES, OrderId, TicketId, UserId};
 use crate::limits::DISCOUNTS_PER_ORGANISER_MAX;
 use crate::query;
@@ -57,9 +57,7 @@ impl<S: Read> Scan<'_, S> {
         let id = DiscountId(self.id(Table::Discounts, key, ID_BYTES)?);
         self.index(Table::DiscountsByProduction, &keys::discount_by_production(organiser, id, discount), &())?;
         if self.state.is_indexed(Table::Discounts, key)? {
-            category_keys(organiser, id, discount)
-                .iter()
-                .try_for_each(|key| self.index(Table::DiscountsByCategory, key, &()))?;
+            filled_rows(organiser, id, discount).iter().try_for_each(|(table, key)| self.index(*table, key, &()))?;
         }
         for (number, code) in (0..).zip(query::discount_codes(self.state, id)?) {
             let code_id = CodeId { discount: id, number };

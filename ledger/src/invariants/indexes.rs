@@ -110,4 +110,8 @@ pub(super) const INDEXES: &[Table] = &[
     Table::ImportedOrders,
     Table::Imports,
     Table::AnswerCounts,
+    Table::ShowsByAnyWord,
+    Table::OrganisersByWord,
+    Table::DiscountsByWord,
+    Table::TicketsWithoutShow,
 ];

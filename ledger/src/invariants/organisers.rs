@@ -2,6 +2,7 @@
 
 use super::Scan;
 use crate::entities::{LogoInfo, Membership, Picture, Profile, StaffMember, StaffStatus, User};
+use crate::entry::words::organiser_keys;
 use crate::id::{ID_BYTES, RequestId, UserId};
 use crate::planted::{Bug, at_work};
 use crate::storage::keys;
@@ -29,8 +30,13 @@ impl<S: Read> Scan<'_, S> {
         Ok(())
     }
 
-    fn check_profile(&mut self, key: &[u8], _: &Profile) -> Result<(), StoreError> {
-        self.check_not_erased(Table::Profiles, UserId(self.id(Table::Profiles, key, 0)?))
+    fn check_profile(&mut self, key: &[u8], profile: &Profile) -> Result<(), StoreError> {
+        let id = self.id(Table::Profiles, key, 0)?;
+        if self.state.is_indexed(Table::Profiles, key)? {
+            let keys = organiser_keys(id, &profile.details.name);
+            keys.iter().try_for_each(|key| self.index(Table::OrganisersByWord, key, &()))?;
+        }
+        self.check_not_erased(Table::Profiles, UserId(id))
     }
 
     fn check_logo(&mut self, key: &[u8], _: &LogoInfo) -> Result<(), StoreError> {

@@ -206,7 +206,11 @@ impl<S: Read> Scan<'_, S> {
 
     fn check_show(&mut self, key: &[u8], show: &Show) -> Result<(), StoreError> {
         let id = ShowId(self.id(Table::Shows, key, 0)?);
-        index_keys(id, show).iter().try_for_each(|(table, key)| self.index(*table, key, &()))?;
+        for (table, key) in index_keys(id, show) {
+            if !self.state.awaits_fill(table, &key)? {
+                self.index(table, &key, &())?;
+            }
+        }
         let stock = self.recount.open_shows.remove(&id).unwrap_or_default();
         self.holds(stock == show.stock, || format!("show {id} has {:?}, a scan {stock:?}", show.stock));
         if show.is_cancelled() {

@@ -4,6 +4,7 @@ use super::Scan;
 use crate::compat::refund_book::lags_behind;
 use crate::entities::{Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket, User};
 use crate::entry::changes::{is_available, is_listed};
+use crate::entry::words::title_words;
 use crate::id::{OrderId, PaymentId, TicketId};
 use crate::money::PRICE_MINOR_MAX;
 use crate::storage::keys;
@@ -35,6 +36,15 @@ impl<S: Read> Scan<'_, S> {
         self.index(Table::TicketsBySeller, &keys::pair(ticket.seller.0, id.0), &())?;
         if let Some(external_id) = &ticket.external_id {
             self.index(Table::TicketsByExternalId, &keys::text(ticket.seller.0, external_id), &id)?;
+        }
+        if ticket.allocation.is_none() && self.state.is_indexed(Table::Tickets, key)? {
+            if ticket.show.is_none() {
+                self.index(Table::TicketsWithoutShow, &keys::pair(ticket.seller.0, id.0), &())?;
+            }
+            for word in title_words(ticket) {
+                let is_known = self.state.store().get(Table::TitleWords, &word)?.is_some();
+                self.holds(is_known, || format!("a word of ticket {id} is not among those of titles"));
+            }
         }
         if is_available(ticket) {
             self.index(Table::TicketsAvailable, key, &())?;

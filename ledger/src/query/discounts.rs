@@ -1,13 +1,17 @@
 //! Queries about discounts and their codes. Empty below version 10 of the cluster.
 
-use super::pages::{Cursor, List, Page, step};
+use std::collections::BTreeSet;
+
+use super::pages::{Cursor, List, Page, id_at_end, step, step_among};
+use super::tickets::SEARCH_WORDS_MAX;
 use crate::entities::{CodeId, Discount, DiscountCode, Show};
-use crate::folding::folded;
-use crate::id::{DiscountId, ID_BYTES, UserId};
-use crate::limits::{CODES_PER_DISCOUNT_MAX, PRICE_CODE_CHARS_MAX};
+use crate::entry::box_office::buyer_names::{name_words, word_prefix};
+use crate::entry::words::any_words;
+use crate::id::{DiscountId, UserId};
+use crate::limits::{CANDIDATES_MAX, CODES_PER_DISCOUNT_MAX, PRICE_CODE_CHARS_MAX};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{corrupt, decode};
+use crate::storage::rows::decode;
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 use crate::unicode;
@@ -64,7 +68,7 @@ pub fn discount<S: Read>(state: &State<S>, organiser: UserId, id: DiscountId) ->
 }
 
 /// Returns a step of an organiser's discounts, the newest first. With a `search`, only the one that has this code, and
-/// those whose names contain its words.
+/// those in whose names each of its words begins a word.
 pub fn discounts<S: Read>(
     state: &State<S>,
     organiser: UserId,
@@ -76,16 +80,32 @@ pub fn discounts<S: Read>(
         true => state.row(Table::DiscountsByCode, &keys::code_of_organiser(organiser, search))?,
         false => None,
     };
-    let words = folded(search);
+    let words = name_words(search);
     let list = List { table: Table::Discounts, prefix: organiser.as_bytes(), order: Direction::Descending };
-    step(state, &list, after, limit, |key| {
-        let id = DiscountId(keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?);
+    let row = |key: &[u8]| -> Result<Option<(DiscountId, Discount)>, StoreError> {
+        let id = DiscountId(id_at_end(list.table, key)?);
         let discount: Discount = state.row_required(list.table, key)?;
-        let name = folded(&discount.name);
-        let is_found = code.is_some_and(|code| code.discount == id)
-            || unicode::split_whitespace(&words).all(|word| name.contains(word));
+        let has_words = || {
+            let name = any_words(&discount.name);
+            !words.is_empty() && words.iter().all(|start| name.iter().any(|word| word.starts_with(start)))
+        };
+        let is_found = search.is_empty() || code.is_some_and(|code| code.discount == id) || has_words();
         Ok(is_found.then_some((id, discount)))
-    })
+    };
+    for word in words.iter().take(SEARCH_WORDS_MAX).filter(|_| state.is_filled()) {
+        let found = state.ids_under(Table::DiscountsByWord, &word_prefix(organiser.0, word), CANDIDATES_MAX + 1)?;
+        if found.len() <= CANDIDATES_MAX {
+            let ids = BTreeSet::from_iter(found.into_iter().chain(code.map(|code| code.discount.0)));
+            return step_among(
+                ids.iter().map(|id| keys::pair(organiser.0, *id).to_vec()),
+                list.order,
+                after,
+                limit,
+                row,
+            );
+        }
+    }
+    step(state, &list, after, limit, row)
 }
 
 /// Returns a code as the organiser typed it, unless it has moved to another discount.

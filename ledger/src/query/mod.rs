@@ -13,6 +13,7 @@
 mod accounts;
 mod after_sale;
 mod answers;
+mod any_shows;
 mod availability;
 mod bank_transfers;
 mod bookings;
@@ -37,7 +38,6 @@ mod name_search;
 mod old_prices;
 mod operators;
 mod orders;
-mod organiser_words;
 mod organisers;
 mod pages;
 mod payment_methods;
@@ -49,6 +49,7 @@ mod rooms;
 mod sales;
 mod seating;
 mod services;
+mod shop_orders;
 mod show_jobs;
 mod show_orders;
 mod shows;
@@ -68,6 +69,7 @@ pub use accounts::{
 };
 pub use after_sale::{admission, admitted_days, refund_request, refund_requests_open};
 pub use answers::{AnswerCount, AnsweredSlot, TicketQuestions, answer_counts, answered_slots, answers_of};
+pub use any_shows::{ShowsWithWord, may_name_organiser, shows_of_seller_among, shows_with_word};
 pub use availability::{
     Availability, DuplicateSeat, add_on_limit, availability, availability_of_categories, duplicate_seats,
     lowest_price_from, room_together, stock_of_seller, ticket_at_seat, tickets_of_show,
@@ -116,7 +118,6 @@ pub use operators::{
     payments_troubled, users_by_email,
 };
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
-pub use organiser_words::{NamesIn, new_organiser_words, organiser_names};
 pub use organisers::{
     Organisers, door_of_user, issues_for_approved, may, memberships, organiser_logo, organiser_logo_file, organisers,
     permit, profile, seller_of, staff, staff_member, test_email, workplace,
@@ -144,10 +145,10 @@ pub use seating::{
 };
 pub use seating::{best_seats, segment_stock, venue_picture};
 pub use services::{earlier_progress, node_key, node_keys, progress, service_key, service_keys, shop_names, webhooks};
+pub use shop_orders::{ShopSearch, orders_by_words};
 pub use show_jobs::{Stake, show_job, show_jobs, stakes};
 pub use show_orders::{
-    Dates, OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_by_words,
-    orders_of_show,
+    Dates, OrderSearch, buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_of_show,
 };
 pub use shows::{
     SellerFilter, ShowFilter, closed, filtered_shows_of_seller, has_section, is_section_word, organiser, picture, show,
@@ -161,7 +162,7 @@ pub use takings::{
 pub use ticket_line::{Position, line_position, place, places_of_user};
 pub use tickets::{
     LastShow, SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, public_terms, ticket, ticket_by_external_id,
-    tickets_available, tickets_of_seller, watchers, watches_of_user,
+    tickets_available, tickets_of_seller, tickets_without_show, watchers, watches_of_user,
 };
 pub use transfers::{
     HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer, valid_code,

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use super::pages::id_at_end;
 use crate::email;
-use crate::entities::{Order, Personal};
+use crate::entities::{Order, Personal, Show};
 use crate::entry::accounts::email_index::{Domain, SUFFIX_BYTES_MIN, search_prefixes, truncated};
-use crate::entry::box_office::buyer_names::{name_words, other_spelling, word_prefix};
+use crate::entry::box_office::buyer_names::{name_words, other_spelling, whole_shop, word_prefix};
 use crate::id::{ID_BYTES, Id, OrderId};
 use crate::limits::{PAGE_SCAN_MAX, STEP_SCAN_MAX};
 use crate::state::State;
@@ -61,8 +61,13 @@ impl Term {
             return Ok(None);
         }
         let (mut names, mut users) = (Vec::new(), BTreeSet::<Id>::new());
+        let mut of_events = Vec::new();
         for words in [&self.in_name, &self.respelled] {
             let Some(word) = words.iter().max_by_key(|word| word.len()) else { continue };
+            if owner == whole_shop().0 {
+                let Some(orders) = orders_of_events(state, word, max)? else { return Ok(None) };
+                of_events.extend(orders);
+            }
             names.extend(state.keys(Table::OrdersByName, &word_prefix(owner, word), max + 1)?);
             for letter in ELIDED {
                 let prefix = word_prefix(owner, &[&[*letter][..], word].concat());
@@ -88,11 +93,32 @@ impl Term {
             return Ok(None);
         }
         let orders = names.iter().map(|key| id_at_end(Table::OrdersByName, key).map(OrderId));
+        let orders = orders.chain(of_events.into_iter().map(|id| Ok(OrderId(id))));
         // A word ends with 0 in a buyer's name, and with 1 and its user in an answer.
         let of_answers = names.iter().filter(|key| key.iter().skip(ID_BYTES).find(|byte| **byte <= 1) == Some(&1));
         let givers = of_answers.filter_map(|key| keys::id_at(key, key.len().checked_sub(2 * ID_BYTES)?)).collect();
         Ok(Some(Candidates { orders: orders.collect::<Result<_, _>>()?, users, givers }))
     }
+}
+
+/// Returns the sold orders of the shows in whose name `start` begins a word. `None` if they or the shows are more than
+/// `max`, or if a loose ticket may have such a word.
+fn orders_of_events<S: Read>(state: &State<S>, start: &[u8], max: usize) -> Result<Option<Vec<Id>>, StoreError> {
+    let shows = state.ids_under(Table::ShowsByAnyWord, start, max + 1)?;
+    if shows.len() > max || !state.keys(Table::TitleWords, start, 1)?.is_empty() {
+        return Ok(None);
+    }
+    let mut orders = Vec::new();
+    for id in BTreeSet::from_iter(shows) {
+        let show: Show = state.row_required(Table::Shows, id.as_bytes())?;
+        if searched_words(&show.details.name).iter().any(|word| word.starts_with(start)) {
+            orders.extend(state.ids_under(Table::OrdersByShow, id.as_bytes(), max + 1 - orders.len())?);
+        }
+        if orders.len() > max {
+            return Ok(None);
+        }
+    }
+    Ok(Some(orders))
 }
 
 /// The terms of a search, which all have to fit.

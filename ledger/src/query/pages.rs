@@ -126,6 +126,34 @@ pub(super) fn step_between<S: Read, T>(
     scan(state, list, bounds, after, limit, STEP_SCAN_MAX, row)
 }
 
+/// Returns a step like [`step`], with the same cursors, which passes over only these ascending keys of a list.
+pub(super) fn step_among<T>(
+    mut keys: impl DoubleEndedIterator<Item = Vec<u8>>,
+    order: Direction,
+    after: Option<&Cursor>,
+    limit: usize,
+    mut row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
+) -> Result<Page<T>, StoreError> {
+    let limit = limit.clamp(1, PAGE_ROWS_MAX);
+    let mut rest = std::iter::from_fn(|| match order {
+        Direction::Ascending => keys.find(|key| after.is_none_or(|after| key[..] > *after.key())),
+        Direction::Descending => keys.rfind(|key| after.is_none_or(|after| key[..] < *after.key())),
+    });
+    let mut rows = Vec::new();
+    // The key after which the next step begins. Keys may be outside the list, so a full page ends at its last row.
+    let mut last = None;
+    for key in rest.by_ref().take(STEP_SCAN_MAX) {
+        let found = row(&key)?;
+        if rows.len() < limit {
+            rows.extend(found);
+            last = Some(Cursor::at(&key));
+        } else if found.is_some() {
+            return Ok(Page { rows, next: last });
+        }
+    }
+    Ok(Page { rows, next: rest.next().and(last) })
+}
+
 /// Returns a page that passes over at most `keys_max` keys.
 fn scan<S: Read, T>(
     state: &State<S>,

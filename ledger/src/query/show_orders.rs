@@ -7,15 +7,13 @@
 use std::collections::BTreeSet;
 
 use super::answers::ticket_names;
-use super::bookings::customer;
-use super::name_search::{Lookup, NameSearch};
-use super::pages::{Cursor, List, Page, id_at_end, keys_beyond, page, step};
-use super::sold_seats::TypedSeat;
-use super::tickets::ticket_required;
-use crate::entities::Order;
+use super::name_search::{Candidates, Lookup, NameSearch};
+use super::pages::{Cursor, List, Page, id_at_end, keys_beyond, page, step, step_among};
+use super::refunds::refund_sums;
+use crate::entities::{Order, Payment, RefundStatus};
 use crate::entry::box_office::external_ids::{external_id_key, external_id_prefix};
 use crate::id::{ID_BYTES, Id, OrderId, ShowId, UserId};
-use crate::limits::{PAGE_ROWS_MAX, STEP_SCAN_MAX};
+use crate::limits::{CANDIDATES_MAX, PAGE_ROWS_MAX, STEP_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::rows::id_in;
@@ -110,38 +108,57 @@ impl OrderSearch {
         limit: usize,
         found: impl Fn(OrderId) -> Result<Option<(OrderId, Order)>, StoreError>,
     ) -> Result<Page<(OrderId, Order)>, StoreError> {
-        let owner = self.dates.owner();
+        self.step_under(state, (table, self.dates.owner().as_bytes()), after, limit, found)
+    }
+
+    /// Like [`OrderSearch::step`], for a table whose keys are `prefix` and an order.
+    pub(super) fn step_under<S: Read>(
+        &self,
+        state: &State<S>,
+        (table, prefix): (Table, &[u8]),
+        after: Option<&Cursor>,
+        limit: usize,
+        found: impl Fn(OrderId) -> Result<Option<(OrderId, Order)>, StoreError>,
+    ) -> Result<Page<(OrderId, Order)>, StoreError> {
         let Some(candidates) = self.complete_candidates() else {
-            let list = List { table, prefix: owner.as_bytes(), order: Direction::Descending };
+            let list = List { table, prefix, order: Direction::Descending };
             return step(state, &list, after, limit, |key| found(OrderId(id_at_end(table, key)?)));
         };
-        step_among(owner, candidates, after, limit, found)
+        step_among_orders(prefix, candidates, after, limit, found)
+    }
+
+    /// Narrows a search of a show without terms to the orders with a failed refund, if the shop's troubled payments are
+    /// few and account for all of them.
+    pub fn among_failed_refunds<S: Read>(&mut self, state: &State<S>, show: ShowId) -> Result<(), StoreError> {
+        let failed: u64 = refund_sums(state, show)?.iter().map(|(_, sums)| sums.failed.refunds).sum();
+        let (mut orders, mut found) = (BTreeSet::new(), 0);
+        if failed > 0 {
+            for key in state.keys(Table::PaymentsTroubled, &[], CANDIDATES_MAX)? {
+                let id = state.row_required::<Payment>(Table::Payments, &key)?.order;
+                let refunds = state.refunds_of(id, &state.row_required(Table::Orders, id.as_bytes())?)?;
+                let own =
+                    refunds.iter().filter(|(_, it)| it.status == RefundStatus::Failed && it.concerns(show)).count();
+                if own > 0 && orders.insert(id) {
+                    found += own as u64;
+                }
+            }
+        }
+        if found == failed {
+            self.lookup.candidates = Some(Candidates { orders, users: BTreeSet::new(), givers: BTreeSet::new() });
+        }
+        Ok(())
     }
 }
 
-fn step_among(
-    owner: Id,
-    candidates: &BTreeSet<OrderId>,
+fn step_among_orders(
+    prefix: &[u8],
+    orders: &BTreeSet<OrderId>,
     after: Option<&Cursor>,
     limit: usize,
     found: impl Fn(OrderId) -> Result<Option<(OrderId, Order)>, StoreError>,
 ) -> Result<Page<(OrderId, Order)>, StoreError> {
-    let limit = limit.clamp(1, PAGE_ROWS_MAX);
-    let key = |id: OrderId| keys::pair(owner, id.0);
-    let mut rest = candidates.iter().rev().filter(|id| after.is_none_or(|after| key(**id)[..] < *after.key()));
-    let mut rows: Vec<(OrderId, Order)> = Vec::new();
-    // The order after which the next step begins. Candidates may be of other shows, so a full page ends at its last row.
-    let mut last = None;
-    for id in rest.by_ref().take(STEP_SCAN_MAX) {
-        let row = found(*id)?;
-        if rows.len() < limit {
-            rows.extend(row);
-            last = Some(Cursor::at(&key(*id)));
-        } else if row.is_some() {
-            return Ok(Page { rows, next: last });
-        }
-    }
-    Ok(Page { rows, next: rest.next().and(last) })
+    let keys = orders.iter().map(|id| [prefix, &id.as_bytes()[..]].concat());
+    step_among(keys, Direction::Descending, after, limit, |key| found(OrderId(id_at_end(Table::Orders, key)?)))
 }
 
 /// Returns the next of an organiser's orders, from their sales and their imports, and whether more may follow.
@@ -249,43 +266,7 @@ pub fn orders_of_show<S: Read>(
         return search.step(state, Table::OrdersByShow, after, limit, found);
     };
     let (orders, has_more) = next_orders(state, organiser, after)?;
-    let Page { rows, next } = step_among(organiser.0, &orders, after, limit, found)?;
+    let Page { rows, next } = step_among_orders(organiser.as_bytes(), &orders, after, limit, found)?;
     let oldest = orders.first().filter(|_| has_more);
     Ok(Page { rows, next: next.or(oldest.map(|id| Cursor::at(&keys::pair(organiser.0, id.0)))) })
-}
-
-/// Returns a step of all the shop's orders that a search finds, the newest first. A term fits as in a show's search, or
-/// begins a word of the order's customer, its external id, or the title or event of one of its tickets. The whole search
-/// may also be one of its seats.
-pub fn orders_by_words<S: Read>(
-    state: &State<S>,
-    search: &str,
-    after: Option<&Cursor>,
-    limit: usize,
-) -> Result<Page<(OrderId, Order)>, StoreError> {
-    let seat = TypedSeat::new(search);
-    let search = NameSearch::new(search);
-    let list = List { table: Table::Orders, prefix: &[], order: Direction::Descending };
-    step(state, &list, after, limit, |key| {
-        let id = OrderId(id_at_end(list.table, key)?);
-        let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
-        let mut has_seat = false;
-        let names = || {
-            let mut names = Vec::from_iter(order.tagged.external_id.clone());
-            for line in &order.lines {
-                let ticket = ticket_required(state, line.ticket)?;
-                has_seat |= seat.is_sold_to(id, &ticket);
-                names.extend(ticket.details.event_name.into_iter().chain([ticket.title]));
-            }
-            names.sort_unstable();
-            names.dedup();
-            if !order.shows.is_empty() {
-                names.extend(ticket_names(state, id, &order)?);
-                names.extend(customer(state, id, &order)?.into_iter().map(|line| line.value));
-            }
-            Ok(names)
-        };
-        let has_words = search.fits(state, (id, &order), names)?;
-        Ok((has_words || has_seat).then_some((id, order)))
-    })
 }

@@ -59,6 +59,10 @@ impl TypedSeat {
         TypedSeat(readings(typed))
     }
 
+    pub fn may_be_seat(&self) -> bool {
+        !self.0.is_empty()
+    }
+
     /// Returns whether [`orders_at_seat`] finds an order by this ticket, which may also be a loose one.
     pub fn is_sold_to(&self, id: OrderId, ticket: &Ticket) -> bool {
         let [section, row, seat] = labels(&ticket.details);

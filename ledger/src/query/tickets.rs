@@ -187,6 +187,23 @@ pub fn tickets_of_seller<S: Read>(
     tickets_of_seller_where(state, seller, after, limit, |_, _| Ok(true))
 }
 
+/// Returns those of [`tickets_of_seller`] that have no show.
+pub fn tickets_without_show<S: Read>(
+    state: &State<S>,
+    seller: UserId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(TicketId, Ticket)>, StoreError> {
+    if !state.is_filled() {
+        return tickets_of_seller_where(state, seller, after, limit, |_, ticket| Ok(ticket.show.is_none()));
+    }
+    let list = List { table: Table::TicketsWithoutShow, prefix: seller.as_bytes(), order: Direction::Ascending };
+    page(state, &list, after, limit, |key| {
+        let id = TicketId(id_at_end(list.table, key)?);
+        Ok(Some((id, ticket_required(state, id)?)))
+    })
+}
+
 fn tickets_of_seller_where<S: Read>(
     state: &State<S>,
     seller: UserId,

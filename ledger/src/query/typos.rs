@@ -19,6 +19,15 @@ const ALPHABETS_END: char = '\u{590}';
 /// Returns the words of listed shows that differ from a folded word in one character, or by one transposition. `None`
 /// if the index cannot tell: the word is too long or in another script, or it takes over [`PAGE_SCAN_MAX`] seeks.
 pub fn similar_words<S: Read>(state: &State<S>, word: &str) -> Result<Option<BTreeSet<String>>, StoreError> {
+    similar_in(state, Table::ShowsByWord, word)
+}
+
+/// Like [`similar_words`], in any table whose keys begin with a word and 0.
+pub(super) fn similar_in<S: Read>(
+    state: &State<S>,
+    table: Table,
+    word: &str,
+) -> Result<Option<BTreeSet<String>>, StoreError> {
     let letters: Vec<char> = word.chars().collect();
     if word.len() >= WORD_BYTES_MAX || letters.iter().any(|letter| *letter >= ALPHABETS_END) {
         return Ok(None);
@@ -26,7 +35,7 @@ pub fn similar_words<S: Read>(state: &State<S>, word: &str) -> Result<Option<BTr
     let (mut candidates, mut seeks) = (BTreeSet::new(), 0);
     for at in 0..=letters.len() {
         let (head, tail) = letters.split_at(at);
-        let next = next_letters(state, &String::from_iter(head))?;
+        let next = next_letters(state, table, &String::from_iter(head))?;
         let mut add = |middle: &[char], rest: &[char]| {
             candidates.insert(String::from_iter(head.iter().chain(middle).chain(rest)));
         };
@@ -49,7 +58,7 @@ pub fn similar_words<S: Read>(state: &State<S>, word: &str) -> Result<Option<BTr
     }
     let mut found = BTreeSet::new();
     for candidate in candidates {
-        if !state.keys(Table::ShowsByWord, &start_of(&candidate), 1)?.is_empty() {
+        if !state.keys(table, &start_of(&candidate), 1)?.is_empty() {
             found.insert(candidate);
         }
     }
@@ -57,11 +66,11 @@ pub fn similar_words<S: Read>(state: &State<S>, word: &str) -> Result<Option<BTr
 }
 
 /// Returns the characters that follow `head` in an indexed word. Each costs one seek.
-fn next_letters<S: Read>(state: &State<S>, head: &str) -> Result<Vec<char>, StoreError> {
+fn next_letters<S: Read>(state: &State<S>, table: Table, head: &str) -> Result<Vec<char>, StoreError> {
     let to = format!("{head}{ALPHABETS_END}");
     let (mut from, mut letters) = (Some(end_of(head)), Vec::new());
     while let Some(start) = from {
-        let rows = state.store().range(Table::ShowsByWord, &start, Some(to.as_bytes()), Direction::Ascending, 1)?;
+        let rows = state.store().range(table, &start, Some(to.as_bytes()), Direction::Ascending, 1)?;
         let letter =
             rows.first().and_then(|(key, _)| key.get(head.len()..)?.utf8_chunks().next()?.valid().chars().next());
         letters.extend(letter);
@@ -71,7 +80,7 @@ fn next_letters<S: Read>(state: &State<S>, head: &str) -> Result<Vec<char>, Stor
 }
 
 /// Returns the prefix of the keys of exactly this word.
-fn start_of(word: &str) -> Vec<u8> {
+pub(super) fn start_of(word: &str) -> Vec<u8> {
     [word.as_bytes(), &[0]].concat()
 }
 

@@ -321,7 +321,8 @@ tables! {
     /// user, order → the name of the order's buyer. Erased with `Personal`.
     BuyerNames = 211,
     /// show, folded word of the buyer's name, 0, order → `()`, and show, word of an answer, 1, user, order → `()`. Since
-    /// version 12, also with the show's organiser in its place. Erased with `Personal`.
+    /// version 12, also with the show's organiser and with zeros in its place, and zeros, word of the external id, 0, 0,
+    /// order → `()`. Erased with `Personal`.
     OrdersByName = 212,
     /// show, quarter of an hour, member of staff, method → [`Till`](crate::entities::Till).
     Tills = 213,
@@ -424,7 +425,7 @@ tables! {
     BankTransfersOpen = 182,
     /// time to pay, order → `()`, for awaited ones until their reminder.
     BankTransfersByTime = 183,
-    /// `()` → the cursor of `entry/fill.rs`, while it fills the next six tables. Since version 12 of the cluster, like
+    /// `()` → the cursor of `entry/fill.rs`, while it fills the next eleven tables. Since version 12 of the cluster, like
     /// them.
     Fill = 152,
     /// organiser, quarter of an hour, member of staff, method, currency → the sum of their shows' `Tills`.
@@ -439,6 +440,16 @@ tables! {
     AnswerCounts = 157,
     /// order → its part of `AnswerCounts`. Erased with `Answers`.
     CountedAnswers = 158,
+    /// word, 0, start, show → `()`, for all shows that are not deleted.
+    ShowsByAnyWord = 184,
+    /// word, 0, organiser or show → `()`, for the names in profiles, and those under which shows are presented.
+    OrganisersByWord = 185,
+    /// word → `()`, if the title or event of a loose ticket has it, or has had it.
+    TitleWords = 186,
+    /// organiser, word of the name, 0, discount → `()`.
+    DiscountsByWord = 187,
+    /// seller, ticket → `()`, for loose tickets without a show.
+    TicketsWithoutShow = 188,
 }
 
 #[cfg(test)]

@@ -116,6 +116,9 @@ pub async fn show_orders(
     if !is_reference && !typed.is_empty() {
         app.read_in_steps(PAGES_MAX, &mut |state: &Ledger| search.prepare(state)).await?;
     }
+    if matches!(asked.problem, Some(OrderProblem::RefundFailed)) {
+        app.read_in_steps(1, &mut |state: &Ledger| search.among_failed_refunds(state, show).map(|()| true)).await?;
+    }
     let find = |state: &Ledger, after: Option<&Cursor>, limit: usize| -> Result<Page<ShowOrder>, StoreError> {
         let Page { rows, next } = match external_id {
             Some(external_id) => query::orders_by_external_id(state, show, external_id, after, limit)?,

@@ -108,7 +108,7 @@ async fn saved(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> R
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct DiscountsQuery {
-    /// Parts of a discount's name, or one of its codes.
+    /// The beginnings of words in a discount's name, or one of its codes.
     q: Option<String>,
     /// `false`: `codes` is empty in each discount.
     codes: Option<bool>,

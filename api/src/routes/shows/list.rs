@@ -12,8 +12,9 @@ use holdfast_events::wire::time::parse_rfc3339;
 use holdfast_intake::moment;
 use holdfast_ledger::entities::{Permission, Show, ShowDetails};
 use holdfast_ledger::id::{ShowId, UserId};
+use holdfast_ledger::identity;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::query::{self, Cursor, Page, SellerFilter, ShowFilter};
+use holdfast_ledger::query::{self, Cursor, Page, SellerFilter, ShowFilter, ShowsWithWord};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::choices;
 use holdfast_model::shows::ShowView;
@@ -85,7 +86,8 @@ enum Source {
     /// Shows that have one of these words, which are the searched one without its typo.
     Corrected(BTreeSet<String>, ShowFilter),
     Named(String, Option<u64>),
-    OfSeller(UserId, SellerFilter),
+    /// A seller's shows, perhaps only among those that have a searched word.
+    OfSeller(UserId, SellerFilter, Option<ShowsWithWord>),
     /// The published shows of an organiser that are not over.
     OfOrganiser(UserId),
 }
@@ -146,7 +148,8 @@ impl ShowsQuery {
                 let seller = acting::workplace(app, &caller?, Permission::View, freshness).await?;
                 let from_ms = wanted.from_ms.unwrap_or(0);
                 let filter = SellerFilter { from_ms, to_ms: wanted.to_ms, production, is_latest_first };
-                Ok(Some(Source::OfSeller(seller, filter)))
+                let among = if production.is_none() { wanted.candidates(app, seller).await? } else { None };
+                Ok(Some(Source::OfSeller(seller, filter, among)))
             }
             (None, Some(name), starts_ms) => Ok(Some(Source::Named(name.to_string(), starts_ms))),
             (None, None, Some(_)) => Err(ApiError::bad_field("startsAt", "invalid", "startsAt needs name")),
@@ -173,13 +176,30 @@ impl Wanted {
             }
         }
         for word in words {
-            if !app.organiser_words.may_have(&app.node, |name| fits(word, name)).await?
-                && let Some(similar) = app.node.read(Consistency::Stale, |it| query::similar_words(it, word)).await?
-            {
+            let corrected = |state: &Ledger| match query::may_name_organiser(state, word)? {
+                true => Ok(None),
+                false => query::similar_words(state, word),
+            };
+            if let Some(similar) = app.node.read(Consistency::Stale, corrected).await? {
                 return Ok(vec![Source::Corrected(similar, filter)]);
             }
         }
         Ok(running.then_some(Source::Running).into_iter().chain([Source::Listed(filter)]).collect())
+    }
+
+    /// Returns shows among which are all of a seller's that the search finds, if one of its words is rare enough.
+    async fn candidates(&self, app: &App, seller: UserId) -> Result<Option<ShowsWithWord>, ApiError> {
+        for word in self.search.as_ref().map(Search::name_words).unwrap_or_default() {
+            let read = |state: &Ledger| {
+                let name = query::profile(state, seller)?.map(|profile| profile.details.name).unwrap_or_default();
+                let is_own_name = identity::words(&name).iter().any(|name| fits(word, name));
+                if is_own_name { Ok(None) } else { query::shows_with_word(state, word) }
+            };
+            if let Some(shows) = app.node.read(Consistency::Stale, read).await? {
+                return Ok(Some(shows));
+            }
+        }
+        Ok(None)
     }
 
     fn has(&self, state: &Ledger, id: ShowId, show: &Show, zones: &mut Zones) -> Result<bool, StoreError> {
@@ -254,7 +274,10 @@ impl Scan<'_> {
                 let from_ms = self.now_ms.saturating_sub(RUNNING_MS_MAX).max(self.wanted.from_ms.unwrap_or(0));
                 query::shows_of_seller(state, *user, from_ms, after, limit)
             }
-            Source::OfSeller(user, filter) => query::filtered_shows_of_seller(state, *user, filter, after, limit),
+            Source::OfSeller(user, filter, None) => query::filtered_shows_of_seller(state, *user, filter, after, limit),
+            Source::OfSeller(user, filter, Some(shows)) => {
+                query::shows_of_seller_among(state, (*user, filter), shows, after, limit)
+            }
         }
     }
 
@@ -278,7 +301,7 @@ impl Scan<'_> {
                 continue;
             }
             let stocked = match source {
-                Source::OfSeller(seller, _) => StockedShow::of_seller(self.app, state, id, show, *seller)?,
+                Source::OfSeller(seller, ..) => StockedShow::of_seller(self.app, state, id, show, *seller)?,
                 _ => StockedShow::read(self.app, state, id, show)?,
             };
             if self.has_price(state, id, &stocked)? {

@@ -119,9 +119,11 @@ pub async fn list(
     };
     let seen = if query.seller.as_deref() == Some("me") {
         let seller = acting::workplace(&app, &caller?, Permission::View, listing.freshness).await?;
-        listing
-            .read_whole(&app, |state, after, limit| query::tickets_of_seller(state, seller, after, limit).map(narrowed))
-            .await?
+        let find = |state: &Ledger, after: Option<&Cursor>, limit| match is_showless {
+            true => query::tickets_without_show(state, seller, after, limit),
+            false => query::tickets_of_seller(state, seller, after, limit),
+        };
+        listing.read_whole(&app, find).await?
     } else {
         let filter = query.filter()?;
         let is_original = parameters.is_none_or(|text| text.is_empty());

@@ -134,13 +134,6 @@ async fn an_organisers_name_finds_their_shows_as_soon_as_it_is_saved() {
     assert_eq!(names(&organiser, "q=quoka").await, ["Lear"]);
     lear.send("PATCH", "", json!({"organiserName": "Wombat Stage"})).await.is(200);
     assert_eq!(names(&organiser, "q=wombat").await, ["Lear"]);
-
-    // The state forgets its new words after a thousand.
-    for first in (0..1_100).step_by(25) {
-        let words: Vec<String> = (first..first + 25).map(|number| format!("x{number}")).collect();
-        Show::draft(&organiser, json!({"organiserName": words.join(" ")})).await;
-    }
-    assert_eq!(names(&organiser, "q=wombat").await, ["Lear"]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -63,7 +63,7 @@ pub(crate) fn run<S: Write>(
     } else {
         entry.announce_account(organiser)?;
     }
-    entry.state.note_organiser_name(&profile.details.name);
+    entry.index_profile(organiser, &profile.details.name)?;
     entry.state.put(Table::Profiles, organiser.as_bytes(), &profile)?;
     Ok(Reply::Organiser { organiser })
 }

@@ -44,6 +44,11 @@ pub(crate) fn other_spelling(word: &str) -> Option<String> {
     [Some(expanded), (word.len() > 4).then_some(contracted)].into_iter().flatten().find(|other| *other != word)
 }
 
+/// Returns the owner under which the names of all orders are indexed, as if it organised every show.
+pub(crate) fn whole_shop() -> UserId {
+    UserId::default()
+}
+
 /// Returns the beginning of the keys of a show's or an organiser's names with a word that begins so.
 pub(crate) fn word_prefix(owner: Id, word: &[u8]) -> Vec<u8> {
     [&owner.as_bytes()[..], word].concat()
@@ -115,8 +120,10 @@ impl<S: Write> Entry<'_, S> {
         Ok(keys.len())
     }
 
+    /// Returns the organisers of these shows, and the [`whole_shop`].
     pub(in crate::entry) fn organisers_of(&mut self, shows: &[ShowId]) -> Result<BTreeSet<UserId>, StoreError> {
-        shows.iter().filter_map(|show| self.show_required(*show).map(|show| show.organiser).transpose()).collect()
+        let own = shows.iter().filter_map(|show| self.show_required(*show).map(|show| show.organiser).transpose());
+        own.chain([Ok(whole_shop())]).collect()
     }
 
     /// Returns the organisers under whom a row of names or answers is indexed.

@@ -1,5 +1,6 @@
 //! The ids that organisers give to their own orders, and their index. Since version 9 of the cluster.
 
+use super::buyer_names::{name_words, whole_shop, word_prefix};
 use crate::entry::Entry;
 use crate::id::{OrderId, UserId};
 use crate::limits::EXTERNAL_ID_CHARS_MAX;
@@ -22,6 +23,12 @@ pub(crate) fn external_id_key(organiser: UserId, external_id: &str, order: Order
     [&external_id_prefix(organiser, external_id)[..], order.as_bytes()].concat()
 }
 
+/// Returns the keys of `OrdersByName` by which an operator finds an order with this id. They differ from those of names.
+pub(crate) fn external_id_words(external_id: &str, order: OrderId) -> Vec<Vec<u8>> {
+    let key = |word: &Vec<u8>| [&word_prefix(whole_shop().0, word)[..], &[0, 0], order.as_bytes()].concat();
+    name_words(external_id).iter().map(key).collect()
+}
+
 impl<S: Write> Entry<'_, S> {
     /// Lists an order under its new external id, in place of the one that it had before.
     pub fn index_external_id(
@@ -30,6 +37,10 @@ impl<S: Write> Entry<'_, S> {
         before: Option<&str>,
         after: &str,
     ) -> Result<(), StoreError> {
+        if self.state.is_indexed(Table::Orders, id.as_bytes())? {
+            self.set_words(&external_id_words(before.unwrap_or_default(), id), false)?;
+            self.set_words(&external_id_words(after, id), true)?;
+        }
         if let Some(before) = before {
             self.state.unmark(Table::OrdersByExternalId, &external_id_key(organiser, before, id))?;
         }

@@ -1,5 +1,6 @@
 //! The tickets of each imported file, their number, and the imported orders of each organiser.
 
+use super::external_ids::external_id_words;
 use crate::entities::{ImportFile, ImportKey, Order};
 use crate::entry::Entry;
 use crate::id::{ID_BYTES, OrderId, ShowId, UserId};
@@ -46,11 +47,12 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    pub(in crate::entry) fn fill_order(&mut self, key: &[u8], order: &Order) -> Result<(), StoreError> {
-        if !order.is_imported() {
-            return Ok(());
+    pub(in crate::entry) fn fill_order(&mut self, key: &[u8], order: &Order) -> Result<usize, StoreError> {
+        let id = OrderId(id_in(Table::Orders, key, 0)?);
+        if order.is_imported() {
+            let organiser = self.ticket_required(order.lines[0].ticket)?.seller;
+            self.state.mark(Table::ImportedOrders, &keys::pair(organiser.0, id.0))?;
         }
-        let organiser = self.ticket_required(order.lines[0].ticket)?.seller;
-        self.state.mark(Table::ImportedOrders, &keys::pair(organiser.0, id_in(Table::Orders, key, 0)?))
+        self.set_words(&external_id_words(order.tagged.external_id.as_deref().unwrap_or_default(), id), true)
     }
 }

@@ -45,6 +45,7 @@ impl<S: Write> Entry<'_, S> {
             self.state.mark(Table::TicketsAvailable, id.as_bytes())?;
             ticket.show = self.open_show_of(&ticket)?;
         }
+        self.index_loose(id, &ticket)?;
         self.follow(None, Footprint::of(id, &ticket))?;
         self.follow_seat(id, None, indexed_seat(&ticket))?;
         self.follow_section(None, indexed_section(&ticket))?;
@@ -161,6 +162,7 @@ impl<S: Write> Entry<'_, S> {
         }
         self.follow_ticket_start(id, &before, after.details.starts_ms)?;
         self.update_ticket(id, ticket, None, |ticket| *ticket = after)?;
+        self.index_loose(id, ticket)?;
         self.follow_seat(id, indexed_seat(&before), indexed_seat(ticket))?;
         self.follow_section(indexed_section(&before), indexed_section(ticket))?;
         if let Some(left) = before.show.filter(|_| ticket.show.is_some() && ticket.show != before.show) {

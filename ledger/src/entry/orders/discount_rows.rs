@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::entities::Discount;
 use crate::entry::Entry;
+use crate::entry::words::any_words;
 use crate::id::{DiscountId, ID_BYTES, ProductionId, ShowId, UserId};
 use crate::identity::normalised;
 use crate::limits::{CATEGORIES_PER_SHOW_MAX, DISCOUNTS_PER_ORGANISER_MAX};
@@ -18,14 +19,15 @@ fn category_prefix(organiser: UserId, production: ProductionId, category: &str) 
     [&keys::pair(organiser.0, production.0)[..], normalised(category).as_bytes(), &[0]].concat()
 }
 
-/// Returns the keys of `DiscountsByCategory`. A discount for all shows has none.
-pub(crate) fn category_keys(organiser: UserId, id: DiscountId, discount: &Discount) -> BTreeSet<Vec<u8>> {
-    let Some(production) = discount.production else { return BTreeSet::new() };
-    discount
-        .categories
-        .iter()
-        .map(|name| [&category_prefix(organiser, production, name)[..], id.as_bytes()].concat())
-        .collect()
+/// Returns the rows of `DiscountsByWord` and `DiscountsByCategory`. A discount for all shows has none of the latter.
+pub(crate) fn filled_rows(organiser: UserId, id: DiscountId, discount: &Discount) -> BTreeSet<(Table, Vec<u8>)> {
+    let of_word = |word: Vec<u8>| (Table::DiscountsByWord, [&organiser.as_bytes()[..], &word, &[0]].concat());
+    let mut prefixes = Vec::from_iter(any_words(&discount.name).into_iter().map(of_word));
+    if let Some(production) = discount.production {
+        let names = discount.categories.iter();
+        prefixes.extend(names.map(|name| (Table::DiscountsByCategory, category_prefix(organiser, production, name))));
+    }
+    prefixes.into_iter().map(|(table, prefix)| (table, [&prefix[..], id.as_bytes()].concat())).collect()
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -42,18 +44,18 @@ impl<S: Write> Entry<'_, S> {
         }
         self.state.mark(Table::DiscountsByProduction, &keys::discount_by_production(organiser, id, new))?;
         if self.state.is_indexed(Table::Discounts, &key)? {
-            let before = old.map(|old| category_keys(organiser, id, old)).unwrap_or_default();
-            let after = category_keys(organiser, id, new);
-            before.difference(&after).try_for_each(|key| self.state.unmark(Table::DiscountsByCategory, key))?;
-            after.difference(&before).try_for_each(|key| self.state.mark(Table::DiscountsByCategory, key))?;
+            let before = old.map(|old| filled_rows(organiser, id, old)).unwrap_or_default();
+            let after = filled_rows(organiser, id, new);
+            before.difference(&after).try_for_each(|(table, key)| self.state.unmark(*table, key))?;
+            after.difference(&before).try_for_each(|(table, key)| self.state.mark(*table, key))?;
         }
         self.state.put(Table::Discounts, &key, new)
     }
 
     pub(in crate::entry) fn fill_discount(&mut self, key: &[u8], discount: &Discount) -> Result<usize, StoreError> {
         let organiser = UserId(id_in(Table::Discounts, key, 0)?);
-        let keys = category_keys(organiser, DiscountId(id_in(Table::Discounts, key, ID_BYTES)?), discount);
-        keys.iter().try_for_each(|key| self.state.mark(Table::DiscountsByCategory, key))?;
+        let keys = filled_rows(organiser, DiscountId(id_in(Table::Discounts, key, ID_BYTES)?), discount);
+        keys.iter().try_for_each(|(table, key)| self.state.mark(*table, key))?;
         Ok(keys.len())
     }
 

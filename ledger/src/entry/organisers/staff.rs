@@ -171,6 +171,7 @@ impl<S: Write> Entry<'_, S> {
             let member: StaffMember = self.state.row_required(Table::Staff, &keys::pair(organiser.0, invitation.0))?;
             self.remove_from_staff(organiser, invitation, &member)?;
         }
+        self.index_profile(id, "")?;
         for table in [
             Table::Profiles,
             Table::OrganiserEmails,

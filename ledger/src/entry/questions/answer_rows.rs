@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::entities::{Answers, Order};
 use crate::entry::Entry;
-use crate::entry::box_office::buyer_names::{name_words, word_prefix};
+use crate::entry::box_office::buyer_names::{name_words, whole_shop, word_prefix};
 use crate::id::{ID_BYTES, Id, OrderId, TicketId, UserId};
 use crate::state::State;
 use crate::storage::keys;
@@ -15,7 +15,8 @@ use crate::storage::tables::Table;
 /// Returns the keys of `OrdersByName` for the names in a row, under its shows and under `organisers`. They contain its
 /// user, so they differ from those of other rows, and from those of the buyer's name.
 ///
-/// Organisers also find a bank transfer by its customer. Any answer for the whole order but a tick can become that.
+/// Operators also find an order by its customer, and organisers a bank transfer. Any answer for the whole order but a tick
+/// can become that.
 pub(crate) fn answer_keys(
     (user, id): (UserId, OrderId),
     answers: &Answers,
@@ -23,10 +24,12 @@ pub(crate) fn answer_keys(
     is_bank_transfer: bool,
 ) -> Vec<Vec<u8>> {
     let names: BTreeSet<Vec<u8>> = answers.names().flat_map(|answer| name_words(&answer.value)).collect();
-    let customer = answers.given.iter().filter(|it| is_bank_transfer && it.line.is_none() && it.wording.is_none());
+    let customer = answers.given.iter().filter(|it| it.line.is_none() && it.wording.is_none());
     let all: BTreeSet<Vec<u8>> = customer.flat_map(|answer| name_words(&answer.value)).chain(names.clone()).collect();
     let key = |owner: Id, word: &[u8]| [&word_prefix(owner, word)[..], &[1], &keys::pair(user.0, id.0)].concat();
-    let owners = answers.shows.iter().map(|show| (show.0, &names)).chain(organisers.iter().map(|it| (it.0, &all)));
+    let of_organisers =
+        organisers.iter().map(|it| (it.0, if is_bank_transfer || *it == whole_shop() { &all } else { &names }));
+    let owners = answers.shows.iter().map(|show| (show.0, &names)).chain(of_organisers);
     owners.flat_map(|(owner, words)| words.iter().map(move |word| key(owner, word))).collect()
 }
 

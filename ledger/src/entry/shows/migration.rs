@@ -63,6 +63,7 @@ impl<S: Write> Entry<'_, S> {
                 self.follow_seat(id, None, indexed_seat(&ticket))?;
                 self.follow_section(None, indexed_section(&ticket))?;
                 self.follow_guest(None, id, &ticket)?;
+                self.index_loose(id, &ticket)?;
                 self.put_ticket_counters(id, &ticket)?;
             }
         }

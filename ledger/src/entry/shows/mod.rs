@@ -20,6 +20,7 @@ use crate::entities::{Category, Order, Show, ShowStatus, Stock, Ticket};
 use crate::entry::emit::{category_event, show_event};
 use crate::entry::tickets::search_words::show_index_words;
 use crate::entry::transfers::resale_ends::closes_ms;
+use crate::entry::words::show_rows;
 use crate::entry::{Entry, Stop};
 use crate::event::EventType;
 use crate::id::{CategoryId, OrderId, ShowId};
@@ -122,7 +123,6 @@ impl<S: Write> Entry<'_, S> {
     pub fn create_show(&mut self, id: ShowId, show: Show) -> Result<(), StoreError> {
         self.reindex_show(&[], &index_keys(id, &show))?;
         self.meta().shows.count += 1;
-        self.state.note_organiser_name(&show.details.organiser_name);
         if let Some(created) = show_event(EventType::ShowCreated, id, &show) {
             self.emit(created)?;
         }
@@ -152,8 +152,6 @@ impl<S: Write> Entry<'_, S> {
         let concerns_payouts = was != for_payouts(show);
         let (after, version, starts_ms) = (index_keys(id, show), show.version, show.details.starts_ms);
         let (updated, closes_ms) = (show_event(event_type, id, show), closes_ms(show));
-        let organiser_name = show.details.organiser_name.clone();
-        self.state.note_organiser_name(&organiser_name);
         self.follow_resale_end(id, closed_ms, closes_ms)?;
         self.reindex_show(&before, &after)?;
         self.move_section_words(id, was_ms, starts_ms)?;
@@ -170,11 +168,12 @@ impl<S: Write> Entry<'_, S> {
     }
 
     pub fn reindex_show(&mut self, before: &[(Table, Vec<u8>)], after: &[(Table, Vec<u8>)]) -> Result<(), StoreError> {
-        for (table, key) in before.iter().filter(|row| !after.contains(row)) {
-            self.state.set_mark(*table, key, false)?;
-        }
-        for (table, key) in after.iter().filter(|row| !before.contains(row)) {
-            self.state.set_mark(*table, key, true)?;
+        for (rows, others, is_set) in [(before, after, false), (after, before, true)] {
+            for (table, key) in rows.iter().filter(|row| !others.contains(row)) {
+                if !self.state.awaits_fill(*table, key)? {
+                    self.state.set_mark(*table, key, is_set)?;
+                }
+            }
         }
         let reminder = |rows: &[(Table, Vec<u8>)]| rows.iter().find(|row| row.0 == Table::ShowReminders).cloned();
         if reminder(before) == reminder(after) { Ok(()) } else { self.state.read_reminder_front() }
@@ -230,7 +229,7 @@ impl<S: Write> Entry<'_, S> {
 /// Returns the index rows that follow from a show's own row.
 pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
     let starts_ms = show.details.starts_ms;
-    let mut rows = Vec::new();
+    let mut rows = show_rows(id, show);
     if show.past.is_deleted {
         return rows;
     }

@@ -53,6 +53,12 @@ fn prepared<S: Read>(state: &State<S>, dates: impl Into<Dates>, text: &str) -> O
     search
 }
 
+fn prepared_in_shop<S: Read>(state: &State<S>, text: &str) -> query::ShopSearch {
+    let mut search = query::ShopSearch::new(text);
+    while !search.prepare(state).expect("a store in memory") {}
+    search
+}
+
 fn prepared_at_door<S: Read>(state: &State<S>, door: Door, text: &str) -> GuestSearch {
     let mut search = GuestSearch::new(door, text);
     while !search.prepare(state).expect("a store in memory") {}
@@ -96,8 +102,8 @@ impl Shop {
         }
     }
 
-    /// Returns the rows that each search reads in the show's orders, in the organiser's, and at the door.
-    fn rows_read_by_searches(&self) -> [[usize; 3]; SEARCHES.len()] {
+    /// Returns the rows that each search reads in the show's orders, in the organiser's, in the shop's, and at the door.
+    fn rows_read_by_searches(&self) -> [[usize; 4]; SEARCHES.len()] {
         let state = State::open(CountingStore { store: self.state.store(), rows: Cell::new(0) }).expect("a store");
         let door = Door { show: self.show, seller: self.seller.user().expect("a user") };
         SEARCHES.map(|(search, found)| {
@@ -107,9 +113,12 @@ impl Shop {
                 assert_eq!(page.rows.len(), found, "{search:?}");
                 state.store().rows.take()
             });
+            let page = query::orders_by_words(&state, &prepared_in_shop(&state, search), None, PAGE_ROWS).unwrap();
+            assert_eq!(page.rows.len(), found, "{search:?}");
+            let of_shop = state.store().rows.take();
             let page = query::guests(&state, &prepared_at_door(&state, door, search), None, PAGE_ROWS).unwrap();
             assert_eq!(page.rows.len(), found, "{search:?}");
-            [of_show, of_all, state.store().rows.get()]
+            [of_show, of_all, of_shop, state.store().rows.get()]
         })
     }
 }
@@ -148,7 +157,7 @@ fn a_name_with_signs_is_found_as_it_was_entered() {
     }
     for (text, count) in [(names[0], 1), (names[1], 1), ("&", 0)] {
         let in_show = query::orders_of_show(&shop.state, &prepared(&shop.state, shop.show, text), None, PAGE_ROWS);
-        let in_shop = query::orders_by_words(&shop.state, text, None, PAGE_ROWS);
+        let in_shop = query::orders_by_words(&shop.state, &prepared_in_shop(&shop.state, text), None, PAGE_ROWS);
         assert_eq!([in_show, in_shop].map(|page| page.unwrap().rows.len()), [count; 2], "{text}");
     }
 }
@@ -163,7 +172,8 @@ fn the_shops_search_finds_a_seat_as_that_of_its_show_does() {
     shop.sell(Command::IssueTickets(Box::new(issue)));
     for (text, count) in [("7/1", 1), ("stall row 7, seat 01", 1), ("7/2", 0), ("Circle 7/1", 0)] {
         let in_show = query::orders_at_seat(&shop.state, shop.show, text).unwrap();
-        let in_shop = query::orders_by_words(&shop.state, text, None, PAGE_ROWS).unwrap().rows;
+        let in_shop =
+            query::orders_by_words(&shop.state, &prepared_in_shop(&shop.state, text), None, PAGE_ROWS).unwrap().rows;
         assert_eq!([in_show.len(), in_shop.len()], [count; 2], "{text}");
     }
 }
