@@ -1,5 +1,6 @@
 //! A PDF of A4 pages with text, rules and codes. Positions are in points from the top left corner of a page.
 
+use flate2::Compression;
 use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 
 use crate::Code;
@@ -10,9 +11,6 @@ pub(crate) const PAGE_WIDTH: f32 = 595.0;
 const PAGE_HEIGHT: f32 = 842.0;
 pub(crate) const MARGIN: f32 = 56.0;
 pub(crate) const WIDTH: f32 = PAGE_WIDTH - 2.0 * MARGIN;
-/// Only longer documents have their pages compressed. A page has about 8 kB, and compressing it costs more than all
-/// other work on it.
-const UNCOMPRESSED_PAGES_MAX: usize = 6;
 
 const CATALOG: Ref = Ref::new(1);
 const PAGE_TREE: Ref = Ref::new(2);
@@ -118,7 +116,7 @@ impl Document {
     }
 
     pub fn finish(self, title: &str) -> Result<Vec<u8>, PdfError> {
-        let mut pdf = Pdf::with_capacity(64 * 1_024);
+        let mut pdf = Pdf::with_capacity(32 * 1_024);
         pdf.catalog(CATALOG).pages(PAGE_TREE);
         pdf.document_info(INFO).title(TextStr(title));
         let font = |slot: usize| Ref::new(FIRST_FONT + subset::OBJECTS * slot as i32);
@@ -146,11 +144,7 @@ impl Document {
             page.parent(PAGE_TREE).media_box(Rect::new(0.0, 0.0, PAGE_WIDTH, PAGE_HEIGHT)).contents(stream);
             page.pair(Name(b"Resources"), RESOURCES);
             page.finish();
-            if page_count > UNCOMPRESSED_PAGES_MAX {
-                pdf.stream(stream, &deflated(&content.finish())).filter(Filter::FlateDecode);
-            } else {
-                pdf.stream(stream, &content.finish());
-            }
+            pdf.stream(stream, &deflated(&content.finish(), Compression::fast())).filter(Filter::FlateDecode);
         }
         Ok(pdf.finish())
     }
@@ -257,26 +251,25 @@ mod tests {
     use crate::Fonts;
     use crate::text::{Align, Paragraph, Style};
 
-    fn file(text: &str, pages: usize) -> String {
+    /// Returns the operations that draw a text.
+    fn page(text: &str) -> String {
         let style = Style { size: 10.0, is_bold: false, width_max: WIDTH, height_max: 100.0 };
-        let (paragraph, mut document) = (Paragraph::new(text, style, &Fonts::built_in()), Document::default());
-        for _ in 0..pages {
-            document.add_page();
-            paragraph.draw(&mut document, Align::Left(MARGIN), MARGIN);
-        }
-        String::from_utf8_lossy(&document.finish("").unwrap()).into()
+        let mut document = Document::default();
+        document.add_page();
+        Paragraph::new(text, style, &Fonts::built_in()).draw(&mut document, Align::Left(MARGIN), MARGIN);
+        String::from_utf8_lossy(&document.pages.remove(0).finish()).into()
     }
 
     #[test]
     fn only_text_that_its_glyphs_do_not_spell_is_named() {
-        assert!(!file("Office café, 5 €", 1).contains("/ActualText"));
-        assert_eq!(file("q\u{323}\u{301} and q", 1).matches("/ActualText").count(), 1);
+        assert!(!page("Office café, 5 €").contains("/ActualText"));
+        assert_eq!(page("q\u{323}\u{301} and q").matches("/ActualText").count(), 1);
     }
 
     #[test]
     fn kerning_moves_a_glyph_to_the_left() {
-        let file = file("AV", 1);
-        let shown = file.lines().find(|line| line.ends_with("] TJ")).expect("text");
+        let page = page("AV");
+        let shown = page.lines().find(|line| line.ends_with("] TJ")).expect("text");
         assert!(shown.contains(") 64 ("), "{shown}");
     }
 
@@ -303,11 +296,5 @@ mod tests {
         add_point(&mut path, [4, 10], b'm');
         add_point(&mut path, [100, 181], b'l');
         assert_eq!(path, b"4 10 m\n100 181 l\n");
-    }
-
-    #[test]
-    fn the_pages_of_a_long_document_are_compressed() {
-        assert!(file("Hamlet", UNCOMPRESSED_PAGES_MAX).contains("] TJ"));
-        assert!(!file("Hamlet", UNCOMPRESSED_PAGES_MAX + 1).contains("] TJ"));
     }
 }

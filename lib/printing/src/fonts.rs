@@ -34,6 +34,7 @@ pub(crate) struct Typeface {
     /// The position in a collection of fonts.
     pub index: u32,
     pub font: FontRef<'static>,
+    pub is_built_in: bool,
     /// In the font's units.
     pub metrics: Metrics,
     glyph_metrics: GlyphMetrics<'static>,
@@ -51,6 +52,7 @@ impl Typeface {
         Some(Typeface {
             file,
             index,
+            is_built_in: false,
             metrics: font.metrics(Size::unscaled(), LocationRef::default()),
             glyph_metrics: font.glyph_metrics(Size::unscaled(), LocationRef::default()),
             ascii: std::array::from_fn(|code| charmap.map(code as u8).is_some()),
@@ -62,7 +64,7 @@ impl Typeface {
     }
 
     pub fn built_in(file: &'static [u8]) -> Typeface {
-        Typeface::new(file, 0).expect("the built-in font is valid")
+        Typeface { is_built_in: true, ..Typeface::new(file, 0).expect("the built-in font is valid") }
     }
 
     pub fn has(&self, character: char) -> bool {

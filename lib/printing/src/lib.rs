@@ -15,6 +15,7 @@ mod runs;
 mod shaping;
 mod subset;
 mod text;
+mod unhinted;
 
 pub use code::{Code, CodeTooLong};
 pub use document::PdfError;

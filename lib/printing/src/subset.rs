@@ -20,6 +20,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::document::PdfError;
 use crate::fonts::Typeface;
+use crate::unhinted::unhinted;
 
 /// The number of objects of an embedded font.
 pub(crate) const OBJECTS: i32 = 5;
@@ -118,7 +119,11 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
     let ids: Vec<u16> = glyphs.iter().map(|(id, _)| *id).collect();
     let kept = GlyphRemapper::new_from_glyphs(&ids);
     let file = subsetter::subset_with_variations(typeface.file, typeface.index, &[], &kept);
-    let file = file.map_err(|error| PdfError(error.to_string()))?;
+    let mut file = file.map_err(|error| PdfError(error.to_string()))?;
+    // Other fonts stay whole, because some Chinese ones assemble their glyphs by instructions.
+    if typeface.is_built_in {
+        file = unhinted(&file).ok_or_else(|| PdfError("the built-in font is malformed".into()))?;
+    }
     let compact = FontRef::new(&file).ok().and_then(|font| Some(font.table_data(Tag::new(b"CFF "))?.as_bytes()));
     let metrics = &typeface.metrics;
     let name = subset_name(&typeface.font, &file);
@@ -160,9 +165,9 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
     for (code, (_, meaning)) in (0_u16..).zip(glyphs).filter(|(_, (_, meaning))| !meaning.is_empty()) {
         table.pair_with_multiple(code, meaning.chars());
     }
-    chunk.cmap(meanings, &deflated(&table.finish())).filter(Filter::FlateDecode);
+    chunk.cmap(meanings, &deflated(&table.finish(), Compression::default())).filter(Filter::FlateDecode);
 
-    let compressed = deflated(compact.unwrap_or(&file));
+    let compressed = deflated(compact.unwrap_or(&file), Compression::default());
     let mut stream = chunk.stream(program, &compressed);
     match compact {
         Some(_) => stream.filter(Filter::FlateDecode).pair(Name(b"Subtype"), Name(b"CIDFontType0C")),
@@ -179,8 +184,8 @@ fn subset_name(font: &FontRef<'_>, file: &[u8]) -> String {
     format!("{tag}+{}", name.map_or_else(|| "Font".into(), |name| name.to_string()))
 }
 
-pub(crate) fn deflated(bytes: &[u8]) -> Vec<u8> {
-    let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
+pub(crate) fn deflated(bytes: &[u8], level: Compression) -> Vec<u8> {
+    let mut encoder = ZlibEncoder::new(Vec::new(), level);
     encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("memory takes all bytes")
 }
 
