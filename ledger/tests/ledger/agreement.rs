@@ -44,6 +44,8 @@ fn agree(state: &State<MemoryStore>, model: &Model) -> Result<(), TestCaseError>
             (&ticket.title, ticket.details_version, ticket.refunded),
             (&expected.title, expected.details_version, expected.refunded),
         );
+        let listing = ticket.tagged.group.as_ref().map(|group| (group.tickets.clone(), group.split));
+        prop_assert_eq!((&listing, ticket.tagged.barred.is_some()), (&expected.listing, expected.barred));
         let admission = query::admission(state, *id).expect("a store in memory");
         prop_assert_eq!(admission.as_ref(), model.admissions.get(id));
     }

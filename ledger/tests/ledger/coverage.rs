@@ -8,7 +8,7 @@ use holdfast_ledger::outcome::{Outcome, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::store::MemoryStore;
-use holdfast_ledger::version::{FIRST, Version};
+use holdfast_ledger::version::{FIRST, Feature, Version};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
@@ -190,6 +190,23 @@ const EXPECTED_LATER: &[&str] = &[
     "order:refunded",
 ];
 
+/// Situations that the walks must reach once tickets can be listed together.
+const EXPECTED_OF_LISTINGS: &[&str] = &[
+    "ListTogether done",
+    "ListTogether invalid",
+    "ChangeListing done",
+    "ChangeListing unchanged",
+    "ChangeListing not_owner",
+    "ChangeListing withdrawn_by_operator",
+    "BarTickets done",
+    "BarTickets unchanged",
+    "BarTickets ticket_sold",
+    "UnbarTickets done",
+    "RelistTicket withdrawn_by_operator",
+    "PlaceOrder split_not_allowed",
+    "JoinLine no_line",
+];
+
 fn check(version: Version, expected: &[&str]) {
     let met = meet(version, 400);
     for (name, times) in &met {
@@ -207,4 +224,9 @@ fn walks_reach_every_answer_and_event() {
 #[test]
 fn walks_of_version_3_reach_its_answers() {
     check(3, EXPECTED_LATER);
+}
+
+#[test]
+fn walks_reach_the_answers_about_listings() {
+    check(Feature::Listings.since(), EXPECTED_OF_LISTINGS);
 }

@@ -2,7 +2,7 @@
 
 use holdfast_ledger::entities::{Holding, LeftReason, PlaceStatus};
 use holdfast_ledger::id::{PlaceId, TicketId, UserId};
-use holdfast_ledger::outcome::{Bound, Refusal, Reply, Settled};
+use holdfast_ledger::outcome::{Bound, ListingRefusal, Refusal, Reply, Settled};
 use holdfast_ledger::version::Feature;
 
 use super::{Model, Place};
@@ -76,7 +76,7 @@ impl Model {
     }
 
     /// Ends a place. If it had an offer, the next buyer gets one.
-    fn give_up(&mut self, id: PlaceId, status: PlaceStatus) {
+    pub(super) fn give_up(&mut self, id: PlaceId, status: PlaceStatus) {
         let offered = matches!(self.places[&id].status, PlaceStatus::Offered { .. });
         if let PlaceStatus::Offered { deadline_ms } = self.places[&id].status
             && matches!(status, PlaceStatus::Passed | PlaceStatus::Left(LeftReason::User))
@@ -118,6 +118,7 @@ impl Model {
             Holding::Locked { order } if self.orders[&order].user == user => {
                 return Err(Refusal::TicketReservedByYou { ticket: id, order });
             }
+            _ if ticket.listing.is_some() => return Err(ListingRefusal::NoLine { ticket: id }.into()),
             _ => (),
         }
         for (what, places, max) in [

@@ -4,12 +4,13 @@
 //! One difference is on purpose: the model ends all due locks before each entry. The ledger ends those that a command
 //! can see, and sweeps the rest afterwards. If both agree, a sweep never changes a decision.
 //!
-//! The model leaves out requests that a walk never makes. They concern bulk creation, details, time zones, faults on
-//! our side, keys, webhooks, the first operator and the outbox.
+//! The model leaves out requests that a walk never makes. They concern bulk creation, details, time zones, notes,
+//! face values, merges, faults on our side, keys, webhooks, the first operator and the outbox.
 
 mod accounts;
 mod after_sale;
 mod line;
+mod listings;
 mod orders;
 mod payments;
 mod tickets;
@@ -21,7 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use holdfast_ledger::command::{Actor, Batch, Command, Service, Submitted};
 use holdfast_ledger::entities::{
     Admission, CancelReason, Dispute, Holding, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus, Policy, Purpose,
-    Refund, RefundRequest, Roles, SignedIn,
+    Refund, RefundRequest, Roles, SignedIn, Split,
 };
 use holdfast_ledger::id::{OrderId, PaymentId, PlaceId, RequestId, SessionId, TicketId, UserId};
 use holdfast_ledger::money::{Currency, Decimal};
@@ -68,6 +69,10 @@ pub struct Ticket {
     pub refunded: Option<OrderId>,
     /// Whether this entry has ended its line.
     pub closing: bool,
+    /// The tickets that were listed together with it, and their rule.
+    pub listing: Option<(Vec<TicketId>, Split)>,
+    /// Whether an operator has withdrawn it.
+    pub barred: bool,
 }
 
 pub struct Order {
@@ -231,6 +236,10 @@ impl Model {
             Command::RelistTicket { ticket, price } => self.relist_ticket(seller(actor, self)?, *ticket, *price),
             Command::SchedulePrice { ticket, price } => self.schedule_price(seller(actor, self)?, *ticket, *price),
             Command::WithdrawTicket { ticket } => self.withdraw_ticket(seller(actor, self)?, *ticket),
+            Command::ListTogether { tickets, split, .. } => self.list_together(seller(actor, self)?, tickets, *split),
+            Command::ChangeListing { ticket, change } => self.change_listing(user(actor)?, *ticket, change),
+            Command::BarTickets { ticket, with_listing, .. } => self.bar(*ticket, *with_listing, true),
+            Command::UnbarTickets { ticket, with_listing, .. } => self.bar(*ticket, *with_listing, false),
             Command::PlaceOrder { tickets } => self.place_order(user(actor)?, tickets),
             Command::CancelOrder { order, version } => self.cancel_order(user(actor)?, *order, *version),
             Command::ExtendLock { order } => self.extend_lock(user(actor)?, *order),

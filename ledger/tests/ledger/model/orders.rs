@@ -22,6 +22,7 @@ impl Model {
         if ids.iter().any(|id| self.tickets[id].currency != currency) {
             return Err(Refusal::CurrenciesDiffer);
         }
+        self.check_splits(&ids)?;
         let max = self.policy.locks_per_user_max;
         if self.locks_of(buyer) + ids.len() > max as usize {
             return Err(Refusal::TooManyLocks { max });

@@ -4,7 +4,7 @@ use holdfast_ledger::command::NewTicket;
 use holdfast_ledger::entities::Holding;
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::money::Decimal;
-use holdfast_ledger::outcome::{Refusal, Reply, Settled};
+use holdfast_ledger::outcome::{ListingRefusal, Refusal, Reply, Settled};
 use holdfast_ledger::version::Feature;
 
 use super::{Model, Ticket, minor};
@@ -37,6 +37,8 @@ impl Model {
             external_id: new.external_id.clone(),
             refunded: None,
             closing: false,
+            listing: None,
+            barred: false,
         };
         self.tickets.insert(id, ticket);
         Ok(Reply::Ticket { ticket: id, version: 0 })
@@ -130,6 +132,9 @@ impl Model {
         if ticket.seller != by {
             return Err(Refusal::NotOwner);
         }
+        if ticket.barred {
+            return Err(ListingRefusal::Barred { ticket: id }.into());
+        }
         if !ticket.withdrawn {
             return Err(Refusal::TicketNotWithdrawn { ticket: id });
         }
@@ -182,15 +187,19 @@ impl Model {
             return Ok(Reply::Unchanged);
         }
         ticket.version += 1;
-        match ticket.holding {
-            Holding::Free => ticket.withdrawn = true,
-            _ => ticket.withdraw_at_release = true,
-        }
+        ticket.withdraw();
         Ok(Reply::Ticket { ticket: id, version: ticket.version })
     }
 }
 
 impl Ticket {
+    pub(super) fn withdraw(&mut self) {
+        match self.holding {
+            Holding::Free => self.withdrawn = true,
+            _ => self.withdraw_at_release = true,
+        }
+    }
+
     /// Sets another price. `version` is already the new one.
     pub(super) fn reprice(&mut self, price_minor: u64) {
         if price_minor != self.price_minor {

@@ -4,8 +4,8 @@
 //! numbers. A [`Walker`] turns each into a real command with the ids that the ledger has created so far, so that most
 //! of them make sense.
 
-use holdfast_ledger::entities::{Dispute, Policy};
-use holdfast_ledger::version::{FIRST, Version, Versions};
+use holdfast_ledger::entities::{Dispute, Policy, Split};
+use holdfast_ledger::version::{FIRST, Feature, Version, Versions};
 use proptest::collection::vec;
 use proptest::prelude::*;
 
@@ -166,6 +166,25 @@ pub enum Ask {
         by: Option<u8>,
         order: u8,
     },
+
+    // Since version 12 of the cluster.
+    Together {
+        user: u8,
+        count: u8,
+        split: Split,
+    },
+    ChangeListing {
+        by: Option<u8>,
+        ticket: u8,
+        split: Option<Split>,
+        on_sale: Option<bool>,
+    },
+    /// An operator withdraws a ticket, or allows it again.
+    Bar {
+        ticket: u8,
+        with_listing: bool,
+        barred: bool,
+    },
 }
 
 /// The state that a buyer saw.
@@ -233,6 +252,8 @@ pub fn walk_at(version: Version, steps_max: usize) -> impl Strategy<Value = Vec<
         2 => prop_oneof![4 => ask().boxed(), 1 => asks_since_version_2()].boxed(),
         _ => prop_oneof![8 => ask().boxed(), 2 => asks_since_version_2(), 2 => asks_since_version_3()].boxed(),
     };
+    let has_listings = version >= Feature::Listings.since();
+    let ask = if has_listings { prop_oneof![6 => ask, 1 => asks_of_listings()].boxed() } else { ask };
     let sell = |user| Ask::Sell { user, price: 1, euro: false, sale_ends: false, external: None };
     let first = Step { clock_ms: 0, asks: [0, 0, 1, 1, 2].map(sell).to_vec() };
     vec(step(ask), 0..steps_max).prop_map(move |steps| std::iter::once(first.clone()).chain(steps).collect())
@@ -431,6 +452,19 @@ fn asks_since_version_3() -> BoxedStrategy<Ask> {
         3 => (by(), thing()).prop_map(|(by, order)| Ask::MoneyBack { by, order }),
         2 => thing().prop_map(|order| Ask::RefuseRefund { order }),
         3 => (by(), thing()).prop_map(|(by, order)| Ask::Admit { by, order }),
+    ]
+    .boxed()
+}
+
+/// Generates requests that need version 12 of the cluster.
+fn asks_of_listings() -> BoxedStrategy<Ask> {
+    let split = || prop::sample::select(&[Split::Any, Split::NoSingle, Split::Whole][..]);
+    prop_oneof![
+        3 => (user(), 2u8..4, split()).prop_map(|(user, count, split)| Ask::Together { user, count, split }),
+        3 => (by(), thing(), prop::option::weighted(0.3, split()), any::<Option<bool>>())
+            .prop_map(|(by, ticket, split, on_sale)| Ask::ChangeListing { by, ticket, split, on_sale }),
+        2 => (thing(), any::<bool>(), any::<bool>())
+            .prop_map(|(ticket, with_listing, barred)| Ask::Bar { ticket, with_listing, barred }),
     ]
     .boxed()
 }

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::command::{Actor, Batch, Command, IdempotencyKey, NewTicket, Seen, Service, Submitted, Wanted};
+use holdfast_ledger::command::{
+    Actor, Batch, Command, IdempotencyKey, ListingChange, NewTicket, Seen, Service, Submitted, Wanted,
+};
 use holdfast_ledger::entities::{Fence, Policy, SignedIn, TicketDetails};
 use holdfast_ledger::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
 use holdfast_ledger::money::{Currency, Decimal};
@@ -87,6 +89,9 @@ impl Walker {
                     *self.epochs.entry(*user).or_default() += 1;
                 }
                 (Ok(Reply::Ticket { ticket, .. }), _) => remember(&mut self.tickets, *ticket, user.expect("a seller")),
+                (Ok(Reply::Tickets(created)), _) => {
+                    self.tickets.extend(created.iter().flatten().map(|(id, _)| (*id, user.expect("a seller"))));
+                }
                 (Ok(Reply::Order { .. }), Command::ReleaseLock { .. } | Command::RefuseRefund { .. }) => (),
                 (Ok(Reply::Order { order, .. }), Command::PlaceOrder { tickets }) => {
                     remember(&mut self.orders, *order, user.expect("a buyer"));
@@ -140,6 +145,7 @@ impl Walker {
             Ask::Erase { user } => system(Command::EraseUser { user: self.user(*user).user }),
             Ask::Sell { .. } | Ask::Edit { .. } | Ask::Schedule { .. } | Ask::Withdraw { .. } => self.of_seller(ask),
             Ask::Revise { .. } | Ask::Relist { .. } => self.of_seller(ask),
+            Ask::Together { .. } | Ask::ChangeListing { .. } | Ask::Bar { .. } => self.of_listing(ask),
             Ask::Order { user, tickets, seen, key } => {
                 let seen = match *seen {
                     See::Nothing => Seen::Nothing,
@@ -261,6 +267,37 @@ impl Walker {
                 (self.by(*by, seller), Command::RelistTicket { ticket, price: price.map(tens) })
             }
             other => unreachable!("{other:?} is not a seller's"),
+        };
+        Submitted { actor, idempotency: None, command }
+    }
+
+    fn of_listing(&self, ask: &Ask) -> Submitted {
+        let tagged = Default::default();
+        let (actor, command) = match *ask {
+            Ask::Together { user, count, split } => {
+                let new = NewTicket {
+                    title: "A seat".into(),
+                    price: tens(1),
+                    currency: Currency::USD,
+                    external_id: None,
+                    details: TicketDetails::default(),
+                };
+                let tickets = vec![(new, Default::default(), Default::default()); count.into()];
+                (Actor::User(self.user(user)), Command::ListTogether { tickets, split, tagged })
+            }
+            Ask::ChangeListing { by, ticket, split, on_sale } => {
+                let (ticket, seller) = self.ticket(ticket);
+                let change = ListingChange { split, on_sale, ..Default::default() };
+                (self.by(by, seller), Command::ChangeListing { ticket, change })
+            }
+            Ask::Bar { ticket, with_listing, barred: true } => {
+                let ticket = self.ticket(ticket).0;
+                (Actor::System, Command::BarTickets { ticket, with_listing, reason: "Forged".into(), tagged })
+            }
+            Ask::Bar { ticket, with_listing, .. } => {
+                (Actor::System, Command::UnbarTickets { ticket: self.ticket(ticket).0, with_listing, tagged })
+            }
+            _ => unreachable!("{ask:?} is not about a listing"),
         };
         Submitted { actor, idempotency: None, command }
     }
