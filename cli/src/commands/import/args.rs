@@ -215,6 +215,12 @@ pub struct Names {
     /// Column that determines whether a ticket stays on sale after its event has begun
     #[arg(long, value_name = "COL")]
     pub sells_after_start: Option<String>,
+    /// Column of the face value, which buyers see. It is read only with this flag
+    #[arg(long, value_name = "COL")]
+    pub face_value: Option<String>,
+    /// Column of a note for buyers, such as "Restricted view". It is read only with this flag
+    #[arg(long, value_name = "COL")]
+    pub note: Option<String>,
 }
 
 /// Settings for things that the file leaves open.
@@ -303,6 +309,8 @@ impl Names {
             ("--sale-ends-at", Column::SaleEndsAt, &self.sale_ends_at),
             ("--time-zone-column", Column::TimeZone, &self.time_zone_column),
             ("--sells-after-start", Column::SellsAfterStart, &self.sells_after_start),
+            ("--face-value", Column::FaceValue, &self.face_value),
+            ("--note", Column::Note, &self.note),
         ];
         names.into_iter().filter_map(|(flag, column, name)| Some((flag, column, name.as_ref()?)))
     }

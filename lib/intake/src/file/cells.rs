@@ -169,13 +169,30 @@ pub(crate) fn price(row: &Row, columns: &[Named], of_file: Expected) -> Result<O
         Some(cell) => Expected { currency: currency_named(cell.text(), of_file.currency)?, is_chosen: true, ..of_file },
         None => of_file,
     };
-    let price = match cell {
+    amount(cell, expected).map(Some)
+}
+
+/// Returns the face value of a row, if it has one. It is in the currency of the row's price.
+pub(super) fn face_value(
+    row: &Row,
+    columns: &[Named],
+    of_file: Expected,
+    currency: Currency,
+) -> Result<Option<Price>, ParseError> {
+    let Some(cell) = of(row, columns, Column::FaceValue) else { return Ok(None) };
+    match amount(cell, Expected { currency, is_chosen: true, ..of_file })? {
+        amount if amount.currency == currency => Ok(Some(amount)),
+        _ => Err(ParseError::invalid(format!("The face value is not in {currency}, like the price"))),
+    }
+}
+
+fn amount(cell: &Cell, expected: Expected) -> Result<Price, ParseError> {
+    match cell {
         Cell::Text(text) => price::read(number(unguarded(text)), expected),
         Cell::Number(number) => exact(number, expected.currency),
         Cell::Formatted(formatted) => formatted_price(formatted, expected),
         Cell::Date(date) => Err(changed(date)),
-    };
-    price.map(Some)
+    }
 }
 
 /// Returns a price in the currency that its cell displays.

@@ -27,6 +27,9 @@ pub enum Column {
     SaleEndsAt,
     /// Whether it stays on sale after its event has begun.
     SellsAfterStart,
+    /// Buyers see this and the next, and a file may have them for its owner's eyes. So they are read only if chosen.
+    FaceValue,
+    Note,
     /// The number of tickets in the line.
     Quantity,
     /// The first and the last of the line's seats.
@@ -47,7 +50,7 @@ pub(super) const NAME_CHARS_MAX: usize = 200;
 /// alone, without accents.
 type Named = (Column, &'static str, &'static str, &'static str);
 
-const COLUMNS: [Named; 21] = [
+const COLUMNS: [Named; 23] = [
     (
         Column::ExternalId,
         "external_id",
@@ -126,6 +129,8 @@ const COLUMNS: [Named; 21] = [
         "On sale after the start",
         "sellsafterstart sellafterstart onsaleafterthestart verkaufnachbeginn ventatraselinicio",
     ),
+    (Column::FaceValue, "face_value", "Face value", ""),
+    (Column::Note, "note", "Note for buyers", ""),
     (
         Column::Quantity,
         "quantity",

@@ -52,6 +52,8 @@ pub struct Ticket {
     pub zone: Option<Zone>,
     /// Whether the ticket stays on sale after its event has begun. `None` if the file does not determine this.
     pub sells_after_start: Option<bool>,
+    pub face_value: Option<Price>,
+    pub note: Option<String>,
 }
 
 impl Ticket {
@@ -68,6 +70,7 @@ impl Ticket {
             ("section", &self.section),
             ("row", &self.row),
             ("seat", &self.seat),
+            ("note", &self.note),
         ];
         for (name, text) in texts {
             body.extend(text.as_ref().map(|text| (name.to_string(), json!(text))));
@@ -77,6 +80,7 @@ impl Ticket {
         }
         body.extend(self.zone.as_ref().map(|zone| ("timeZone".to_string(), json!(zone.name()))));
         body.extend(self.sells_after_start.map(|sells| ("sellsAfterStart".to_string(), json!(sells))));
+        body.extend(self.face_value.map(|amount| ("faceValue".to_string(), json!(amount.plain()))));
         Value::Object(body)
     }
 }

@@ -248,6 +248,7 @@ impl<'a> Reader<'a> {
         };
         let (external_id, event_name, venue) = (text(Column::ExternalId), text(Column::EventName), text(Column::Venue));
         let (section, seat_row, seat) = (text(Column::Section), text(Column::Row), text(Column::Seat));
+        let note = text(Column::Note);
         let title = text(Column::Title).or_else(|| event_name.clone());
         if title.is_none() {
             keep(Column::Title, ParseError { code: "required", message: "Title is required".into() });
@@ -257,6 +258,8 @@ impl<'a> Reader<'a> {
         let sells_after_start = sells.map_err(|unread| keep(Column::SellsAfterStart, unread)).ok().flatten();
         let (starts_ms, sale_ends_ms, zone) = self.times(row, venue.as_deref(), &mut keep);
         let (title, price) = title.zip(price)?;
+        let face_value = cells::face_value(row, self.columns, self.price, price.currency);
+        let face_value = face_value.map_err(|unread| keep(Column::FaceValue, unread)).ok()?;
         Some(Ticket {
             external_id,
             title,
@@ -270,6 +273,8 @@ impl<'a> Reader<'a> {
             sale_ends_ms,
             zone,
             sells_after_start,
+            face_value,
+            note,
         })
     }
 

@@ -25,8 +25,16 @@ use crate::{ParseError, yes_no};
 /// Columns that say which show a line is for. All lines must agree in them.
 const OF_SHOW: [Column; 3] = [Column::EventName, Column::StartsAt, Column::StartsTime];
 /// Columns of a list of tickets that say nothing about a plan.
-const IGNORED: [Column; 6] =
-    [Column::ExternalId, Column::Title, Column::Venue, Column::TimeZone, Column::SaleEndsAt, Column::SellsAfterStart];
+const IGNORED: [Column; 8] = [
+    Column::ExternalId,
+    Column::Title,
+    Column::Venue,
+    Column::TimeZone,
+    Column::SaleEndsAt,
+    Column::SellsAfterStart,
+    Column::FaceValue,
+    Column::Note,
+];
 
 /// The user's choices for a plan.
 #[derive(Debug, Clone, Default)]

@@ -56,6 +56,18 @@ fn nothing_is_cut_or_dropped() {
 }
 
 #[test]
+fn a_face_value_and_a_note_are_read_only_if_their_columns_are_chosen() {
+    let file = "title;price;Face value;Note\nGala;45,50 €;39,90;Pillar\nBall;20 €;n/a;\nCup;20 €;£15;\n";
+    assert_eq!(listing(file).unread_columns(), ["Face value", "Note"]);
+    let columns = Columns::Named(vec![(Column::FaceValue, "Face value".into()), (Column::Note, "Note".into())]);
+    let listing = read_with(file.as_bytes(), &Options { columns, ..options() }).unwrap();
+    let bodies: Vec<_> = listing.tickets().map(|(_, ticket)| ticket.body()).collect();
+    let remarks: Vec<_> = bodies.iter().map(|body| (body["faceValue"].as_str(), body["note"].as_str())).collect();
+    assert_eq!(remarks, [(Some("39.90"), Some("Pillar")), (None, None)]);
+    assert_eq!(listing.wrong().map(|it| (it.line, it.field)).collect::<Vec<_>>(), [(4, "face_value".to_string())]);
+}
+
+#[test]
 fn a_sum_is_no_ticket() {
     assert_eq!(faults("title,price\nTotal eclipse,5\nTotal,5\n")[0].1.code, "total");
     let wrong = faults("title,price\nRow 1,5\nZwischensumme:,5\nRow 2,7\nSumme,12\nPrinted on Monday,\n");

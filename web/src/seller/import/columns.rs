@@ -29,10 +29,11 @@ pub fn field_of(at: usize) -> String {
 }
 
 impl ColumnShown {
-    pub fn of_tickets(at: usize, header: Header) -> ColumnShown {
+    pub fn of_tickets(at: usize, header: Header, has_remarks: bool) -> ColumnShown {
         let option =
             |it: Column| ColumnOption { name: it.name(), label: it.label(), is_chosen: header.column == Some(it) };
-        let options = Column::of_tickets().map(option).collect();
+        let is_offered = |it: &Column| has_remarks || !matches!(it, Column::FaceValue | Column::Note);
+        let options = Column::of_tickets().filter(is_offered).map(option).collect();
         ColumnShown { name: header.name, values: header.values.join(" · "), field: field_of(at), options }
     }
 

@@ -116,7 +116,8 @@ impl ImportPage {
         self.notes.extend(listing.notes);
         (self.header, self.first) = (listing.header, listing.first);
         let columns = listing.columns.into_iter().take(COLUMNS_SHOWN).enumerate();
-        self.columns = columns.map(|(at, header)| ColumnShown::of_tickets(at, header)).collect();
+        let has_remarks = self.chrome.visit.is_raised;
+        self.columns = columns.map(|(at, header)| ColumnShown::of_tickets(at, header, has_remarks)).collect();
         self
     }
 

@@ -125,7 +125,9 @@ fn starts_shown(ticket: &Ticket) -> Option<String> {
 fn line_shown(number: u64, ticket: &Ticket, becomes: &'static str) -> LineShown {
     let place = seat_label(ticket.section.as_deref(), ticket.row.as_deref(), ticket.seat.as_deref());
     let event = ticket.event_name.clone().filter(|event| *event != ticket.title);
-    let details = [event, ticket.venue.clone(), starts_shown(ticket), Some(place)];
+    let face_value =
+        ticket.face_value.map(|it| format!("Face value {}", money::of_minor(it.minor, it.currency.code())));
+    let details = [event, ticket.venue.clone(), starts_shown(ticket), Some(place), ticket.note.clone(), face_value];
     let details: Vec<String> = details.into_iter().flatten().filter(|text| !text.is_empty()).collect();
     let price = money::shown(&ticket.price.plain(), ticket.price.currency.code());
     LineShown { number, title: ticket.title.clone(), detail: details.join(" · "), price, becomes }
