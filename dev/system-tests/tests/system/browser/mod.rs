@@ -15,6 +15,7 @@ mod errors;
 mod example;
 mod festival;
 pub mod gates;
+mod listings;
 mod moving_in;
 mod office_jobs;
 mod payouts;

@@ -96,6 +96,17 @@ async fn take_pictures_of_transfers_and_resales() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "writes pictures; run by make screens"]
+async fn take_pictures_of_listings() {
+    for (shape, device) in [("light", DESK), ("phone", SCREENS[0])] {
+        let shop = Storefront::open(1).await;
+        let (browser, email) = shop.buyer(device).await;
+        super::listings::tour(&shop, &browser, &email, async |browser, name| take(browser, name, shape).await).await;
+        browser.close().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes pictures; run by make screens"]
 async fn take_pictures_of_an_organisers_site() {
     let shop = Storefront::open(1).await;
     let (play, office) = (shop.sample(PRODUCTIONS[0]).await, shop.visitor(DESK).await);
