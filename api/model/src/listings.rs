@@ -15,6 +15,7 @@ use utoipa::ToSchema;
 use crate::amounts::money;
 use crate::labels::in_one_line;
 use crate::orders::{LineView, OrderView};
+use crate::seat::SeatView;
 use crate::shows::ShowView;
 use crate::tickets::TicketView;
 
@@ -117,6 +118,32 @@ impl<'a> OrderView<'a> {
     /// Returns the note and the face value of one of its tickets in one line.
     pub fn line_remarks(&self, line: &LineView<'a>) -> String {
         remarks_label(line.note.as_deref(), line.face_value, self.currency)
+    }
+
+    /// Returns a sentence with what its changed tickets were sold as. It has their seats only if these have changed.
+    pub fn bought_as_label(&self) -> Option<String> {
+        let event = |seat: &SeatView<'_>| {
+            in_one_line(&[seat.event_beside(""), seat.starts().map(|starts| starts.text).unwrap_or_default()])
+        };
+        let mut labels = Vec::new();
+        for line in &self.tickets {
+            let label = match &line.bought_as {
+                Some(was) if was.seat.place() != line.seat.place() => was.seat.in_full(&was.title),
+                Some(was) if event(&was.seat) != event(&line.seat) => event(&was.seat),
+                _ => continue,
+            };
+            if !label.is_empty() && !labels.contains(&label) {
+                labels.push(label);
+            }
+        }
+        (!labels.is_empty()).then(|| t!("listing-bought-as", tickets = labels.join("; ")))
+    }
+
+    /// Returns `None` unless its payer can ask for a refund because a loose ticket has changed since the sale, and else
+    /// whether such a ticket was sent. That one is not refunded at once.
+    pub fn changed_ticket_is_sent(&self) -> Option<bool> {
+        let lines = self.tickets.iter().filter(|line| line.changed_after_sale && line.refundable_until.is_none());
+        lines.map(|line| line.sent_at.is_some()).max().filter(|_| !self.is_free())
     }
 }
 

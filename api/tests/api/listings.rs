@@ -166,11 +166,36 @@ async fn an_operator_finds_previews_and_merges_a_duplicate() {
         json!({"done": true, "ticketsLeft": 1})
     );
     assert_eq!(seller.get(&format!("/api/shows/{old}")).await.body["mergedIntoId"], target);
+    let lists = ["/api/tickets".into(), "/api/tickets?event=Metalica".into(), format!("/api/shows/{old}/tickets")];
+    for list in &lists {
+        assert!(!seller.get(list).await.is(200).body.to_string().contains(&wrong[39]), "{list}");
+    }
+    assert_eq!(each(&seller.get(&format!("{}?seller=me", lists[2])).await.body, "id"), [wrong[39].as_str()]);
     let late = seller.post("/api/tickets", seats("Metalica", &[50])[0].clone()).await.is(409);
     assert_eq!((late.code(), &late.body["showId"]), ("show_merged", &json!(target)));
     let row = operator.get("/api/operator/audit").await.is(200).body[0].clone();
     assert_eq!((&row["action"], &row["values"]), (&json!("merge_shows"), &json!({"intoShowId": target})));
 
     operator.delete(&path).await.is(204);
+    for list in &lists {
+        assert!(seller.get(list).await.is(200).body.to_string().contains(&wrong[39]), "{list}");
+    }
     seller.post("/api/tickets", seats("Metalica", &[50])[0].clone()).await.is(201);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_preview_says_that_it_lacks_rows() {
+    let world = World::fresh().await;
+    let (mut operator, mut seller) = (Person::operator(&world).await.client, Client::signed_up(&world.url).await);
+    let mut shows = Vec::new();
+    for event in ["Metalica", "Metallica"] {
+        let tickets = listed(&mut seller, "any", seats(event, &Vec::from_iter(1..=100))).await;
+        shows.push(show_of(&mut seller, &tickets[0]).await);
+    }
+    let path = format!("/api/operator/shows/{}/merge?into={}", shows[0], shows[1]);
+    for (event, partial) in [("Metalica", false), ("Metallica", true)] {
+        listed(&mut seller, "any", seats(event, &[101])).await;
+        let preview = operator.get(&path).await.is(200).body;
+        assert_eq!((each(&preview["staying"], "ticket").len(), &preview["partial"]), (100, &json!(partial)));
+    }
 }

@@ -24,6 +24,8 @@ pub struct Checkout {
     pub card: Option<Card>,
     /// Empty unless all tickets are for one event.
     pub items: Vec<Item>,
+    /// The sellers' notes, each with the tickets that it is about. A buyer may not have seen one before the lock.
+    pub notes: Vec<(String, String)>,
     pub sold_by: Message,
     /// The profile of the show's organiser.
     pub profile: Option<holdfast_model::organisers::SellerView>,
@@ -56,6 +58,7 @@ impl Checkout {
         let checkout = Checkout {
             card: show.as_ref().map(Card::of),
             items: if has_one_event { items(order) } else { Vec::new() },
+            notes: notes(order),
             sold_by: match organised {
                 _ if order.tickets.iter().all(|line| line.resale) => message("order-sold-by-private-reseller"),
                 Some(Show { seller: Some(profile), .. }) => named(&profile.name),
@@ -78,6 +81,14 @@ impl Checkout {
         };
         (checkout, refund_rule)
     }
+}
+
+fn notes(order: &Order) -> Vec<(String, String)> {
+    let is_alike = |one: &Line, other: &Line| {
+        one.note == other.note && (&one.seat.section, &one.seat.row) == (&other.seat.section, &other.seat.row)
+    };
+    let noted = |lines: &[Line]| Some((lines[0].note.as_deref()?.to_string(), row_label(lines)));
+    order.tickets.chunk_by(is_alike).filter_map(noted).collect()
 }
 
 fn items(order: &Order) -> Vec<Item> {

@@ -242,8 +242,7 @@ impl OrderPage {
 
     /// Returns the notice that the show, date or seat of a paid ticket has changed since the sale. A move has its own.
     fn change_notice(&self) -> Option<&'static str> {
-        let lines = self.order.tickets.iter().filter(|line| line.changed_after_sale && line.refundable_until.is_none());
-        let is_sent = lines.map(|line| line.sent_at.is_some()).max().filter(|_| !self.order.is_free())?;
+        let is_sent = self.order.changed_ticket_is_sent()?;
         Some(if is_sent { t!("order-sent-ticket-changed") } else { t!("order-date-venue-or-seat") })
     }
 

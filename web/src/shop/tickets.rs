@@ -22,7 +22,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::price::PriceText;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Change, Order, Place, Ticket};
+use crate::ui::views::{Change, Order, Place, Ticket, merged_into};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 
@@ -97,12 +97,6 @@ async fn has_price_rules(visit: &Visit, ticket: &Ticket) -> bool {
     category.is_none_or(|category| !category.sells_standard() || category.open_prices().any(|named| named.has_rules()))
 }
 
-async fn merged_into(visit: &Visit, ticket: &Ticket) -> Option<String> {
-    let show =
-        ticket.seat.show_id.filter(|_| visit.is_raised && ticket.is_on_sale() && ticket.category_id.is_none())?;
-    Some(format!("/shows/{}", visit.api.show_uncounted(show).await.ok()?.merged_into_id?))
-}
-
 async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> Result<TicketPage, PageError> {
     let path = format!("/api/tickets/{}", encoded(id));
     let ticket: Ticket = read_or_stale(&visit.api, &path, &[]).await?.json()?;
@@ -127,7 +121,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
         chrome: Chrome::new(visit, "home"),
         has_price_rules,
         together: Together::of(visit, &ticket).await,
-        merged_into: merged_into(visit, &ticket).await,
+        merged_into: merged_into(&visit.api, &ticket).await,
         ticket,
         alert,
         notice,

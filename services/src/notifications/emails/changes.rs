@@ -27,8 +27,15 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 fn corrected(about: About<'_>, order: &Order) -> EmailContent {
     let state = xxh3_64(order.description().as_bytes()).wrapping_add(order.revision());
     let purchase = order.purchase();
-    EmailContent::new(CORRECTED, about, t!("changed-event", event = purchase.event), t!(BUYER))
-        .says(t!("email-seller-changed-date-place"))
+    let content = EmailContent::new(CORRECTED, about, t!("changed-event", event = purchase.event), t!(BUYER))
+        .says(t!("email-seller-changed-tickets"));
+    let refund = order.changed_ticket_is_sent().map(|is_sent| match is_sent {
+        true => t!("email-changed-ask-for-refund-sent").to_string(),
+        false => t!("email-changed-ask-for-refund").to_string(),
+    });
+    let content = order.bought_as_label().into_iter().chain(refund).fold(content, EmailContent::says);
+    content
+        .says(t!("email-tickets-are-now"))
         .about_order(about, t!("email-show-your-tickets"), purchase)
         .named(format!("corrected.{}.{state:016x}", order.id))
 }

@@ -53,3 +53,17 @@ async fn a_confirmation_has_the_note_and_the_face_value_in_the_buyers_language()
     let text = tickets::text(email, "text/plain");
     assert!(text.contains("Restricted view · Originalpreis 25,00"), "{text}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_buyer_of_a_merged_ticket_reads_the_old_date_and_their_right() {
+    for (sent_at, right) in [(None, "ask for your money back"), (Some("2023-11-14T22:00:00Z"), "the shop decides")] {
+        let routes = Routes::with_buyer("Floor");
+        let was = json!({ "title": "Cup", "eventName": "Cup", "startsAt": "2027-06-01T19:00:00Z", "timeZone": "UTC" });
+        let line = json!({
+            "id": ticket(), "title": "Cup", "price": 19.99, "changedAfterSale": true, "boughtAs": was, "sentAt": sent_at,
+        });
+        routes.change(format!("GET /api/services/orders/{}", order()), json!({ "tickets": [line] }));
+        let texts = sent(&routes, &[corrected(5)]).await.texts("corrected");
+        assert!(["You bought: Cup", "Tue 1 Jun 2027", right].iter().all(|it| texts[0].contains(it)), "{texts:?}");
+    }
+}

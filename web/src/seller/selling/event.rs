@@ -21,7 +21,7 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::money;
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Listing, Seat, ShowList, Ticket};
+use crate::ui::views::{Listing, Seat, ShowList, Ticket, merged_into};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 /// Tickets on one page, which change together.
@@ -44,6 +44,8 @@ struct EventPage {
     /// Those that are not sold.
     tickets: Vec<Ticket>,
     sold: Vec<Ticket>,
+    /// Whether a merge has left those on sale behind.
+    is_left_behind: bool,
     sections: BTreeSet<String>,
     /// The number of tickets before those of this page.
     from: usize,
@@ -165,6 +167,10 @@ async fn found(visit: &Visit, address: &Address, from: usize) -> Result<EventPag
     let tickets: Vec<Ticket> = left.into_iter().skip(from).take(TICKETS_MAX).collect();
     let sections: BTreeSet<String> =
         tickets.iter().filter_map(|ticket| ticket.seat.section.as_deref().map(str::to_string)).collect();
+    let is_left_behind = match tickets.iter().find(|ticket| ticket.is_on_sale()) {
+        Some(ticket) => merged_into(&visit.api, ticket).await.is_some(),
+        None => false,
+    };
     Ok(EventPage {
         chrome: Chrome::new(visit, "sell"),
         path,
@@ -172,6 +178,7 @@ async fn found(visit: &Visit, address: &Address, from: usize) -> Result<EventPag
         ticked: tickets.iter().map(|ticket| ticket.id.clone()).collect(),
         tickets,
         sold,
+        is_left_behind,
         sections: sections.into_iter().take(SECTIONS_MAX).collect(),
         from,
         next,

@@ -11,7 +11,7 @@ mod ticket;
 pub use card::Card;
 pub use holdfast_events::order_number::{order_id, order_number};
 pub use holdfast_model::counts::Counts;
-pub use listing::{Listing, quantities_label};
+pub use listing::{Listing, merged_into, quantities_label};
 pub use order::{Line, Order, Payment, Unchanged};
 pub use seat::{Seat, event_page};
 pub use show::{Category, Closed, NamedPrice, Show, ShowList, Waiting, discount_json, discounted_prices};

@@ -80,6 +80,9 @@ async fn an_operator_merges_a_duplicate_and_lifts_the_redirect() {
     operator.get(&desk).await.has("still here: 1").has(&rival[0]).has_not("Not all tickets have moved");
     assert_eq!(Browser::new().get(&page).await.is(303).location, format!("/shows/{target}?moved=true"));
     Browser::new().get(&format!("/tickets/{}", left[1])).await.has("Nobody can buy this ticket").has_not("id=\"buy\"");
+    for own in [format!("/tickets/{}/listing", left[1]), format!("/sell{page}/tickets")] {
+        seller.get(&own).await.has("Nobody can buy these tickets");
+    }
     for seats in ["7", "7-8"] {
         let fields = [("row", "C"), ("seat", seats), ("price", "20"), ("delivery", "code"), ("said", "USD 20.00")];
         form.send(&seller, &fields).await.is(409).has("was merged into another").has(&format!("show={target}"));

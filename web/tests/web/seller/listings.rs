@@ -72,7 +72,8 @@ async fn buyers_are_offered_only_what_they_can_buy() {
 
     buyer.get(&ticket).await.has("Buy 3 tickets for $60.00").has_not("id=\"buy\"");
     let order = buyer.hold(&ticket, "buy").await;
-    buyer.get(&order).await.has("3 × $20.00 · &#60;b&#62;Pillar · Face value $25.00");
+    let checkout = buyer.get(&order).await.has("3 × $20.00 · &#60;b&#62;Pillar · Face value $25.00");
+    checkout.has("The seller’s note").has("<strong><bdi>&#60;b&#62;Pillar</bdi></strong>");
     let other = Browser::signed_up().await.0;
     other.get(&ticket).await.has("have no line").has_not("/join");
     other.get(&page).await.has("come back then").has_not("Wait in line").has_not("/join");
@@ -108,6 +109,24 @@ async fn a_seller_changes_and_withdraws_a_whole_listing() {
     seller.get(&page).await.has("Available").has_not("Pillar");
     seller.submit(&page, &format!("{page}/withdraw"), &[]).await.is(303);
     seller.get(&page).await.has("Off sale").has_not("Available");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_seller_corrects_the_event_of_a_whole_listing() {
+    let ((seller, mut api), buyer) = (Browser::with_client().await, Browser::signed_up().await.0);
+    let (pair, _) = listed(&mut api, "whole", seats("Revue", &[1, 2])).await;
+    listed(&mut Client::new().await, "any", seats("Vaudeville", &[2])).await;
+    let order = buyer.hold(&format!("/tickets/{}", pair[0]), "buy").await;
+    buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
+    let page = format!("/tickets/{}/listing", pair[0]);
+    let form = async || seller.open(&page, "eventName").await;
+    form().await.send(&seller, &[("eventName", "Vaudeville")]).await.is(409).has("value=\"Vaudeville\"");
+    form().await.send(&seller, &[("startsAt", "2041-04-18T20:00"), ("row", "D")]).await.is(303);
+    let tickets = api.get(&format!("/api{page}")).await.body["tickets"].clone();
+    assert_eq!(each(&tickets, "startsAt"), ["2041-04-18T20:00:00.000Z"; 2]);
+    assert_eq!(each(&tickets, "row"), ["D"; 2]);
+    assert_eq!(each(&tickets, "eventName"), ["Revue"; 2]);
+    buyer.get(&order).await.has("You bought: Revue").has("17 Apr 2041");
 }
 
 #[tokio::test(start_paused = true)]
