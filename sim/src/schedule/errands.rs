@@ -27,10 +27,12 @@ impl Default for Errands {
 
 impl Errands {
     /// The scripts that a schedule can name.
-    pub(crate) const SCRIPTS: [(&str, &str); 5] = [
+    pub(crate) const SCRIPTS: [(&str, &str); 7] = [
         ("seats", include_str!("../../errands/seats.txt")),
         ("prices", include_str!("../../errands/prices.txt")),
         ("sellers", include_str!("../../errands/sellers.txt")),
+        ("seasons", include_str!("../../errands/seasons.txt")),
+        ("slots", include_str!("../../errands/slots.txt")),
         ("failed-refunds", include_str!("../../errands/failed-refunds.txt")),
         ("lost-charges", include_str!("../../errands/lost-charges.txt")),
     ];

@@ -29,6 +29,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Typed, edited_seats),
     (Group::Scripted, errands),
     (Group::Typed, limited_prices),
+    (Group::Scripted, seasons_and_slots),
     (Group::Rooms, room),
     (Group::Typed, payouts),
     (Group::Typed, cancellation),
@@ -44,6 +45,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Desk, lost_charges),
     (Group::Typed, full_show),
     (Group::Typed, festival),
+    (Group::Scripted, seasons_and_slots),
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -278,6 +280,12 @@ fn errands(rng: &mut SmallRng, schedule: &mut Schedule) {
         ..Errands::default()
     };
     run_scripts(schedule, errands);
+}
+
+/// These scripts have their own turns, because a run is too short for all errands.
+fn seasons_and_slots(rng: &mut SmallRng, schedule: &mut Schedule) {
+    errands(rng, schedule);
+    schedule.workload.errands.get_or_insert_default().scripts = vec!["seasons".into(), "slots".into()];
 }
 
 fn desk(rng: &mut SmallRng, schedule: &mut Schedule, scripts: &str) {
