@@ -1,10 +1,8 @@
 //! Listings and merges on three nodes whose leader is killed.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use futures_util::future::join_all;
-use holdfast_cli::client::{Account, ApiRequest, Client};
+use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan};
 use holdfast_cli::testbed::shows::id_of;
 use holdfast_cli::testbed::tools;
@@ -13,10 +11,10 @@ use serde_json::{Value, json};
 use crate::faults::RECENT;
 use crate::support::mail::SmtpServer;
 use crate::support::people::People;
+use crate::support::race::{Race, get, ids, order_of, post};
 use crate::support::stripe::Stripe;
-use crate::support::{TIMEOUT, TestDir, assert_verified, cluster, plan, program, until};
+use crate::support::{TIMEOUT, TestDir, assert_verified, plan, program, until};
 
-const BUYERS: usize = 50;
 const ROUNDS: usize = 6;
 const LISTINGS: usize = 60;
 
@@ -30,88 +28,38 @@ fn seats(event: &str, starts: &str, row: usize, count: usize) -> Value {
     (1..=count).map(seat).collect()
 }
 
-/// Sends a request that must succeed. Its key lets the client retry it.
-async fn post(client: &Client, by: &Account, path: &str, key: impl ToString, body: Value) -> Value {
-    let reply = client.send(ApiRequest::post(path, body).key(key.to_string()).by(by)).await.expect("a response");
-    assert!((200..300).contains(&reply.status), "{path}: {}", reply.complaint());
-    reply.body
-}
-
-async fn get(client: &Client, by: &Account, path: &str) -> Value {
-    client.send(ApiRequest::get(path).by(by)).await.expect("a response").expect(200, path).expect("a body")
-}
-
-fn ids(rows: &Value) -> Vec<String> {
-    rows.as_array().expect("a list").iter().map(id_of).collect()
-}
-
-fn order_of(tickets: &[String]) -> Value {
-    json!({ "tickets": tickets.iter().map(|id| json!({ "ticketId": id })).collect::<Vec<_>>() })
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn every_lock_of_a_race_for_listings_obeys_its_rule_despite_a_killed_leader() {
-    let dir = TestDir::new();
-    let mut cluster = cluster(dir.path(), 3).await;
-    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
-    let seller = client.account("seller@listings.example", "password", 0).await.expect("a seller");
+    let mut race = Race::prepare().await;
     let mut listings = Vec::new();
     for row in 0..=LISTINGS {
         let split = ["whole", "no_single"][row % 2];
         let tickets = seats("Cup", "2099-06-01T19:00:00Z", row, 2 + row % 3);
-        listings.push((
-            split,
-            ids(&post(&client, &seller, &format!("/api/tickets/bulk?split={split}"), row, tickets).await),
-        ));
+        listings.push((split, ids(&race.post(&format!("/api/tickets/bulk?split={split}"), tickets).await)));
     }
     // Nobody orders both tickets of this pair.
     let (_, pair) = listings.pop().expect("a listing");
-    let mut buyers = Vec::new();
-    for number in 0..BUYERS {
-        buyers.push(
-            client.account(&format!("buyer-{number}@listings.example"), "password", number).await.expect("a buyer"),
-        );
-    }
-
-    let (decided, is_killed) = (AtomicUsize::new(0), AtomicBool::new(false));
-    let race = async |(number, buyer): (usize, &Account)| {
-        let mut won = Vec::new();
-        for round in 0..=ROUNDS {
-            if round == ROUNDS - 1 {
-                until("the leader is killed", async || is_killed.load(Ordering::SeqCst)).await;
-            }
-            // In each round, five buyers want different parts of the same listing.
-            let (_, all) = &listings[(number / 5 * ROUNDS + round) % LISTINGS];
-            let count = 1 + number % all.len();
-            let part = if number % 2 == 0 { &all[..count] } else { &all[all.len() - count..] };
-            let wanted = if round == ROUNDS { &pair[..1] } else { part };
-            let order = ApiRequest::post("/api/orders", order_of(wanted)).key(round.to_string()).by(buyer).at(number);
-            let reply = client.send(order).await.expect("a response");
-            decided.fetch_add(1, Ordering::SeqCst);
-            match reply.code() {
-                _ if reply.status == 201 && round < ROUNDS => won.push((id_of(&reply.body), wanted.len())),
-                "split_not_allowed" | "ticket_reserved" | "too_many_locks" if reply.status < 500 => {}
-                _ => panic!("round {round}: {} {}", reply.status, reply.body),
-            }
+    // In each round, five buyers want different parts of the same listing.
+    let wanted = |buyer: usize, round: usize| {
+        let (_, all) = &listings[(buyer / 5 * ROUNDS + round) % LISTINGS];
+        let count = 1 + buyer % all.len();
+        let part = if buyer.is_multiple_of(2) { &all[..count] } else { &all[all.len() - count..] };
+        if round == ROUNDS { &pair[..1] } else { part }
+    };
+    let mut won = BTreeMap::new();
+    for attempt in race.run(ROUNDS + 1, |buyer, round| ("/api/orders".into(), order_of(wanted(buyer, round)))).await {
+        if let Some(order) = attempt.order(&["split_not_allowed", "ticket_reserved", "too_many_locks"]) {
+            assert!(attempt.round < ROUNDS, "half of a pair is locked");
+            won.insert(id_of(order), wanted(attempt.buyer, attempt.round).len());
         }
-        won
-    };
-    let leader = cluster.wait_for_leader().await.expect("a leader");
-    let kill = async {
-        until("the race is under way", async || decided.load(Ordering::SeqCst) >= BUYERS).await;
-        cluster.kill(leader);
-        is_killed.store(true, Ordering::SeqCst);
-    };
-    let (won, ()) = tokio::join!(join_all(buyers.iter().enumerate().map(race)), kill);
-    let won: BTreeMap<String, usize> = won.into_iter().flatten().collect();
-    cluster.restart(leader).expect("the node starts");
+    }
 
     let mut locked = BTreeMap::new();
     for (split, tickets) in &listings {
         // The orders by their log entry, each with its number of tickets.
         let mut orders: BTreeMap<(u64, String), usize> = BTreeMap::new();
         for ticket in tickets {
-            let history = get(&client, &seller, &format!("/api/tickets/{ticket}/history")).await;
+            let history = race.get(&format!("/api/tickets/{ticket}/history")).await;
             let changes = history.as_array().expect("a list").iter();
             for (index, order) in changes.filter_map(|it| it["logIndex"].as_u64().zip(it["orderId"].as_str())) {
                 *orders.entry((index, order.into())).or_default() += 1;
@@ -126,9 +74,7 @@ async fn every_lock_of_a_race_for_listings_obeys_its_rule_despite_a_killed_leade
         assert!(free < tickets.len(), "somebody has asked for all of {tickets:?}");
     }
     assert_eq!(locked, won, "the ledger has exactly the orders that were confirmed");
-    cluster.wait_for_voters().await.expect("three voters");
-    cluster.stop_all();
-    cluster.members.iter().for_each(|member| assert_verified(&member.data));
+    race.end().await;
 }
 
 /// More than one request of a merge moves, so that the leader dies before its end.

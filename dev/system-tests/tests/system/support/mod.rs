@@ -8,6 +8,7 @@ pub mod mail;
 pub mod methods;
 pub mod people;
 pub mod postfix;
+pub mod race;
 pub mod s3;
 pub mod shop;
 pub mod small_disk;
