@@ -14,6 +14,7 @@ mod payouts;
 mod provider;
 mod restores;
 mod saga;
+mod season_year;
 mod secrets;
 mod steps;
 mod stopping;
