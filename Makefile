@@ -309,8 +309,9 @@ bench-payouts: tools-check
 
 # Times every feature in a large shop and in a tenth of it. It uses the tests' build.
 # SHAPE="dates=10 buyers=5000" gives other sizes to parts of web/tests/web/growth/shop.txt.
+# TESTS=season times only a season in a stadium, and SEATS=N changes its seats.
 bench-features: tools-check
-	SHAPE="$(SHAPE)" $(IGNORED_TESTS) -E 'test(/^growth::bench::/)'
+	SHAPE="$(SHAPE)" SEATS="$(SEATS)" $(IGNORED_TESTS) -E 'test(/^growth::bench/)' $(TESTS)
 
 # Counts what a lock and a purchase cost.
 bench-cost: bench-build

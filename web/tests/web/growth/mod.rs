@@ -1,6 +1,7 @@
 //! What calls cost as a shop grows. `shop.txt` describes the shop, and `calls.txt` the calls.
 
 mod bench;
+mod bench_seasons;
 mod calls;
 mod script;
 mod shop;
