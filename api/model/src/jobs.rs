@@ -12,7 +12,7 @@ use crate::amounts::of_minor;
 use crate::counts::{Count, Grouped, people};
 
 /// A sum of money.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = DryRunSum)]
 #[serde(rename_all = "camelCase")]
 pub struct Sum {
@@ -20,6 +20,68 @@ pub struct Sum {
     pub currency: Currency,
     pub amount: Price,
     pub amount_minor: u64,
+}
+
+impl Sum {
+    pub fn new(amount_minor: u64, currency: Currency) -> Sum {
+        Sum { currency, amount: Price::new(amount_minor, currency), amount_minor }
+    }
+
+    /// Returns `$90.00`, or `€20.00 and $90.00`; empty for no sums.
+    pub fn label_of(sums: &[Sum]) -> String {
+        sums.iter().map(|sum| of_minor(sum.amount_minor, sum.currency)).collect::<Vec<_>>().join(" and ")
+    }
+}
+
+/// What a cancellation would affect. It is exact if it has `orders`, and otherwise made of totals.
+#[serde_with::skip_serializing_none]
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct CancelPreview {
+    /// The number of paid orders.
+    pub orders: Option<usize>,
+    /// The number of payers and holders. Each gets one email.
+    pub people: Option<usize>,
+    /// The number of sold tickets. If exact, without those that are being refunded.
+    pub tickets: usize,
+    /// The number of tickets that count as sold, which a cancellation can expect.
+    pub sold_tickets: u32,
+    /// The number of tickets in unpaid orders, which a cancellation ends.
+    pub locked_tickets: u32,
+    /// If exact, what a cancellation refunds. Otherwise what was paid in this shop and has not gone back, which
+    /// includes refunds in progress, and money that was kept for returned tickets.
+    pub amounts: Vec<Sum>,
+    /// `true`: the show has imported tickets, whose prices are to be repaid too, and are not in `amounts`.
+    pub lacks_imports: bool,
+}
+
+impl From<DryRun> for CancelPreview {
+    fn from(found: DryRun) -> CancelPreview {
+        let DryRun { tickets, sold_tickets, locked_tickets, amounts, .. } = found;
+        CancelPreview {
+            orders: Some(found.orders),
+            people: Some(found.people),
+            tickets,
+            sold_tickets,
+            locked_tickets,
+            amounts,
+            lacks_imports: false,
+        }
+    }
+}
+
+impl CancelPreview {
+    pub fn is_exact(&self) -> bool {
+        self.orders.is_some()
+    }
+
+    pub fn sum(&self) -> String {
+        Sum::label_of(&self.amounts)
+    }
+
+    pub fn readers(&self) -> Option<String> {
+        self.people.map(|count| people(count.grouped()))
+    }
 }
 
 /// What a cancellation or a move would affect.
@@ -188,7 +250,7 @@ impl JobsView {
 impl DryRun {
     /// `$90.00`, or `€20.00 and $90.00`; empty if no money is concerned.
     pub fn sum(&self) -> String {
-        self.amounts.iter().map(|sum| of_minor(sum.amount_minor, sum.currency)).collect::<Vec<_>>().join(" and ")
+        Sum::label_of(&self.amounts)
     }
 
     pub fn readers(&self) -> String {

@@ -37,6 +37,7 @@ pub mod plans;
 pub mod prices;
 #[cfg(not(madsim))]
 mod printed;
+pub mod productions;
 pub mod questions;
 pub mod refunds;
 pub mod rooms;

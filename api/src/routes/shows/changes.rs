@@ -102,7 +102,7 @@ fn message(raw: Raw<'_>, errors: &mut FieldErrors) -> String {
 }
 
 /// Rejects a draft or a cancelled show, as the ledger does.
-fn check_published(id: ShowId, show: &Show) -> Result<(), ApiError> {
+pub fn check_published(id: ShowId, show: &Show) -> Result<(), ApiError> {
     let reason = match show.status {
         ShowStatus::Published => return Ok(()),
         ShowStatus::Draft => Closed::Draft,

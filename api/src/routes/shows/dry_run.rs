@@ -5,13 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_events::wire::Price;
-use holdfast_ledger::entities::JobKind;
+use holdfast_ledger::entities::{JobKind, Show};
 use holdfast_ledger::id::{OrderId, ShowId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, Stake};
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::jobs::{DryRun, Sum};
 use holdfast_raft::node::Consistency;
 
@@ -48,6 +48,11 @@ impl Tally {
     }
 }
 
+/// Returns the number of a show's sold tickets, with add-ons.
+pub fn sold_tickets(state: &Ledger, show: &Show) -> Result<u32, StoreError> {
+    Ok(query::categories(state, show)?.iter().fold(show.stock.sold, |sum, (_, it)| sum + it.stock.sold))
+}
+
 /// Reads all sold tickets of a show, and returns the result with the last index that it saw. The caller has just
 /// made a linearizable read.
 pub async fn read_dry_run(
@@ -59,10 +64,10 @@ pub async fn read_dry_run(
     let stock = |state: &Ledger| {
         let Some(show) = query::show(state, id)? else { return Ok(None) };
         let is_ready = show.organiser.is_some() || query::shows_are_ready(state);
-        let sold = query::categories(state, &show)?.iter().fold(show.stock.sold, |sum, (_, it)| sum + it.stock.sold);
+        let sold = sold_tickets(state, &show)?;
         Ok(Some((query::availability(state, id, &show, state.meta().now_ms)?.stock, sold, is_ready)))
     };
-    let (stock, sold_tickets, is_ready) = found(app.read(Consistency::Stale, stock).await?)?.value;
+    let (stock, sold, is_ready) = found(app.read(Consistency::Stale, stock).await?)?.value;
     if !is_ready {
         return Err(refused(&Refusal::ShowsNotReady, 0));
     }
@@ -78,15 +83,14 @@ pub async fn read_dry_run(
         }
         tokio::task::yield_now().await;
     };
-    let sum = |(currency, minor)| Sum { currency, amount: Price::new(minor, currency), amount_minor: minor };
     let dry_run = DryRun {
         orders: tally.orders.len(),
         order_ids: tally.orders.into_iter().collect(),
         tickets: tally.tickets,
-        sold_tickets,
+        sold_tickets: sold,
         people: tally.people.len(),
         locked_tickets: stock.locked,
-        amounts: tally.amounts.into_iter().map(sum).collect(),
+        amounts: tally.amounts.into_iter().map(|(currency, minor)| Sum::new(minor, currency)).collect(),
         refunds_end_at: None,
     };
     Ok((dry_run, index))

@@ -11,7 +11,7 @@ use axum::response::Response;
 use holdfast_events::wire::time::parse_rfc3339;
 use holdfast_intake::moment;
 use holdfast_ledger::entities::{Permission, Show, ShowDetails};
-use holdfast_ledger::id::{ShowId, UserId};
+use holdfast_ledger::id::{ProductionId, ShowId, UserId};
 use holdfast_ledger::identity;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page, SellerFilter, ShowFilter, ShowsWithWord};
@@ -38,46 +38,46 @@ const PAGES_MAX: usize = 120;
 /// An organiser's list has the shows that began up to this long ago, if they still last.
 const RUNNING_MS_MAX: u64 = 366 * 24 * 60 * 60 * 1_000;
 
-#[derive(Deserialize, IntoParams)]
+#[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase")]
 pub struct ShowsQuery {
     /// Words of the name, the venue or the organiser, with at most one typo each; their initials; parts of the date; or words of the
     /// categories, or of the sections of an open show's tickets.
-    q: Option<String>,
+    pub q: Option<String>,
     /// An exact name, case-insensitive. Returns all its dates and venues, including past ones.
-    name: Option<String>,
+    pub name: Option<String>,
     /// With `name`: only shows that start in this minute.
-    starts_at: Option<String>,
+    pub starts_at: Option<String>,
     /// `me`: the shows that the caller organises or has tickets in, drafts and past ones too.
     #[param(value_type = Option<choices::OwnSeller>, inline)]
-    seller: Option<String>,
+    pub seller: Option<String>,
     /// With `seller`: only the dates of this production.
     #[param(value_type = Option<EntityId>)]
-    production_id: Option<String>,
+    pub production_id: Option<String>,
     /// With `seller`, `true`: the latest start comes first.
-    latest_first: Option<bool>,
+    pub latest_first: Option<bool>,
     /// The id of an organiser: only their published shows that are not over.
     #[param(value_type = Option<EntityId>)]
-    organiser: Option<String>,
+    pub organiser: Option<String>,
     /// The earliest start (inclusive).
-    from: Option<String>,
+    pub from: Option<String>,
     /// The latest start (exclusive).
-    to: Option<String>,
+    pub to: Option<String>,
     /// Leaves out the shows that have ended before this time. One without an end counts by its start.
-    ends_from: Option<String>,
+    pub ends_from: Option<String>,
     /// The minimum `lowestPrice`. Without `currency`, it is compared in each show's own currency.
-    min_price: Option<String>,
+    pub min_price: Option<String>,
     /// The maximum `lowestPrice`.
-    max_price: Option<String>,
+    pub max_price: Option<String>,
     /// `true`: `minPrice` and `maxPrice` are met by any free ticket, and not only by the cheapest.
-    any_price: Option<bool>,
+    pub any_price: Option<bool>,
     /// An ISO 4217 code, such as `USD`.
-    currency: Option<String>,
+    pub currency: Option<String>,
 }
 
 /// An index of shows.
-enum Source {
+pub enum Source {
     /// Shows that have started and still sell.
     Running,
     Listed(ShowFilter),
@@ -93,7 +93,7 @@ enum Source {
 }
 
 /// The filter of a request.
-struct Wanted {
+pub struct Wanted {
     search: Option<Search>,
     from_ms: Option<u64>,
     to_ms: Option<u64>,
@@ -112,7 +112,7 @@ fn time_ms(text: &Option<String>, field: &'static str) -> Result<Option<u64>, Ap
 }
 
 impl ShowsQuery {
-    fn wanted(&self) -> Result<Wanted, ApiError> {
+    pub fn wanted(&self) -> Result<Wanted, ApiError> {
         Ok(Wanted {
             search: given(&self.q).and_then(Search::new),
             from_ms: time_ms(&self.from, "from")?,
@@ -121,6 +121,23 @@ impl ShowsQuery {
             prices: PriceRange::read(given(&self.min_price), given(&self.max_price), given(&self.currency))?,
             any_price: self.any_price == Some(true),
         })
+    }
+
+    /// Returns the seller for whom the caller works, and the wanted period and order of their shows.
+    pub async fn of_seller(
+        &self,
+        app: &App,
+        caller: &Caller,
+        wanted: &Wanted,
+        freshness: Consistency,
+    ) -> Result<(UserId, SellerFilter), ApiError> {
+        let filter = SellerFilter {
+            from_ms: wanted.from_ms.unwrap_or(0),
+            to_ms: wanted.to_ms,
+            production: None,
+            is_latest_first: self.latest_first == Some(true),
+        };
+        Ok((acting::workplace(app, caller, Permission::View, freshness).await?, filter))
     }
 
     /// Returns the index of a seller's shows or of a name, if the request asks for one.
@@ -145,11 +162,9 @@ impl ShowsQuery {
         match (given(&self.seller), given(&self.name), time_ms(&self.starts_at, "startsAt")?) {
             (None, None, None) => Ok(None),
             (Some("me"), None, None) => {
-                let seller = acting::workplace(app, &caller?, Permission::View, freshness).await?;
-                let from_ms = wanted.from_ms.unwrap_or(0);
-                let filter = SellerFilter { from_ms, to_ms: wanted.to_ms, production, is_latest_first };
+                let (seller, filter) = self.of_seller(app, &caller?, wanted, freshness).await?;
                 let among = if production.is_none() { wanted.candidates(app, seller).await? } else { None };
-                Ok(Some(Source::OfSeller(seller, filter, among)))
+                Ok(Some(Source::OfSeller(seller, SellerFilter { production, ..filter }, among)))
             }
             (None, Some(name), starts_ms) => Ok(Some(Source::Named(name.to_string(), starts_ms))),
             (None, None, Some(_)) => Err(ApiError::bad_field("startsAt", "invalid", "startsAt needs name")),
@@ -188,7 +203,7 @@ impl Wanted {
     }
 
     /// Returns shows among which are all of a seller's that the search finds, if one of its words is rare enough.
-    async fn candidates(&self, app: &App, seller: UserId) -> Result<Option<ShowsWithWord>, ApiError> {
+    pub async fn candidates(&self, app: &App, seller: UserId) -> Result<Option<ShowsWithWord>, ApiError> {
         for word in self.search.as_ref().map(Search::name_words).unwrap_or_default() {
             let read = |state: &Ledger| {
                 let name = query::profile(state, seller)?.map(|profile| profile.details.name).unwrap_or_default();
@@ -255,14 +270,48 @@ impl Position {
 }
 
 /// Reads the matching shows page by page.
-struct Scan<'a> {
+pub struct Scan<'a> {
     app: &'a App,
     wanted: &'a Wanted,
-    now_ms: u64,
+    pub now_ms: u64,
     zones: Zones,
+    /// The productions that have a row already, if each is to have only one.
+    pub productions: Option<BTreeSet<ProductionId>>,
 }
 
-impl Scan<'_> {
+impl<'a> Scan<'a> {
+    /// Makes the list's first read, and also returns its log index.
+    pub async fn begin(app: &'a App, wanted: &'a Wanted, listing: &mut Paging) -> Result<(Scan<'a>, u64), ApiError> {
+        let seen = listing.read_first(app, |state| Ok(query::shows_are_ready(state))).await?;
+        if !seen.value {
+            let message = "Existing tickets are still being assigned to their shows";
+            return Err(ApiError::conflict("shows_not_ready", message).retry_after(5).log_index(seen.index));
+        }
+        Ok((Scan { app, wanted, now_ms: seen.now_ms, zones: Zones::default(), productions: None }, seen.index))
+    }
+
+    /// Returns the next matching shows of these indexes, at most `limit`.
+    pub async fn collect(
+        &mut self,
+        sources: &[Source],
+        after: Option<&Cursor>,
+        limit: usize,
+    ) -> Result<Page<StockedShow>, ApiError> {
+        let app = self.app;
+        let (mut rows, mut position) = (Vec::new(), after.map(Position::of).unwrap_or_default());
+        // One read per page, so that a long read does not delay applying entries.
+        for _ in 0..PAGES_MAX {
+            let Some(source) = sources.get(position.source).filter(|_| rows.len() < limit) else { break };
+            let (after, left) = (position.after.take(), limit - rows.len());
+            let page =
+                app.node.read(Consistency::Stale, |state| self.page(state, source, after.as_ref(), left)).await?;
+            rows.extend(page.rows);
+            position = Position { source: position.source + usize::from(page.next.is_none()), after: page.next };
+            tokio::task::yield_now().await;
+        }
+        Ok(Page { rows, next: position.cursor().filter(|_| position.source < sources.len()) })
+    }
+
     fn rows(&self, state: &Ledger, source: &Source, after: Option<&Cursor>, limit: usize) -> Rows<(ShowId, Show)> {
         match source {
             Source::Running => query::shows_running(state, self.now_ms, after, limit),
@@ -292,12 +341,16 @@ impl Scan<'_> {
 
     /// Returns at most `limit` matching shows of the next page of an index.
     fn page(&mut self, state: &Ledger, source: &Source, after: Option<&Cursor>, limit: usize) -> Rows<StockedShow> {
-        let page = self.rows(state, source, after, if self.wanted.is_filtered() { PAGE_ROWS_MAX } else { limit })?;
+        let is_filtered = self.wanted.is_filtered() || self.productions.is_some();
+        let page = self.rows(state, source, after, if is_filtered { PAGE_ROWS_MAX } else { limit })?;
         let (mut rows, count) = (Vec::new(), page.rows.len());
         for (at, (id, show)) in page.rows.into_iter().enumerate() {
             let is_coming = show.organiser.is_some() && show.is_listed() && self.now_ms < show.lasts_until_ms();
             let is_hidden = matches!(source, Source::OfOrganiser(_)) && !is_coming;
             if is_hidden || !self.wanted.has(state, id, &show, &mut self.zones)? {
+                continue;
+            }
+            if self.productions.as_mut().zip(show.production()).is_some_and(|(known, it)| !known.insert(it)) {
                 continue;
             }
             let stocked = match source {
@@ -336,26 +389,11 @@ pub async fn list(
 ) -> Result<Response, ApiError> {
     let wanted = query.wanted()?;
     let named = query.source(&app, caller, &wanted, listing.freshness).await?;
-    let seen = listing.read_first(&app, |state| Ok(query::shows_are_ready(state))).await?;
-    if !seen.value {
-        let message = "Existing tickets are still being assigned to their shows";
-        return Err(ApiError::conflict("shows_not_ready", message).retry_after(5).log_index(seen.index));
-    }
+    let (mut scan, index) = Scan::begin(&app, &wanted, &mut listing).await?;
     let sources = match named {
         Some(source) => vec![source],
-        None => wanted.upcoming(&app, seen.now_ms).await?,
+        None => wanted.upcoming(&app, scan.now_ms).await?,
     };
-    let mut scan = Scan { app: &app, wanted: &wanted, now_ms: seen.now_ms, zones: Zones::default() };
-    let (mut rows, mut position) = (Vec::new(), listing.after.as_ref().map(Position::of).unwrap_or_default());
-    // One read per page, so that a long read does not delay applying entries.
-    for _ in 0..PAGES_MAX {
-        let Some(source) = sources.get(position.source).filter(|_| rows.len() < listing.limit) else { break };
-        let (after, left) = (position.after.take(), listing.limit - rows.len());
-        let page = app.node.read(Consistency::Stale, |state| scan.page(state, source, after.as_ref(), left)).await?;
-        rows.extend(page.rows);
-        position = Position { source: position.source + usize::from(page.next.is_none()), after: page.next };
-        tokio::task::yield_now().await;
-    }
-    let next = position.cursor().filter(|_| position.source < sources.len());
-    Ok(listing.respond_with_page(&Page { rows, next }, seen.index, show_view))
+    let page = scan.collect(&sources, listing.after.as_ref(), listing.limit).await?;
+    Ok(listing.respond_with_page(&page, index, show_view))
 }

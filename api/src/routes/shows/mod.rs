@@ -4,6 +4,7 @@
 //! tickets, and gets only its pictures here. A draft exists for its organiser alone: everybody else gets 404.
 
 mod body;
+mod cancel_preview;
 mod categories;
 mod changes;
 pub mod days;
@@ -15,6 +16,7 @@ mod matching;
 mod moved_seats;
 pub mod offers;
 pub mod orders;
+mod own_productions;
 mod picture;
 pub mod plan;
 mod productions;
@@ -42,6 +44,8 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(list::list), Need::SellOrRead, Load::Look)
         .errors(&["shows_not_ready"])
+        .route(routes!(own_productions::list), Need::SellOrRead, Load::Look)
+        .errors(&["shows_not_ready"])
         .route(routes!(similar::similar_shows), Need::SellOrRead, Load::Look)
         .route(routes!(details::create), Need::Sell, Load::Begin)
         .errors(&["bank_transfers_not_permitted organiser_not_approved show_exists too_many_shows", PRODUCTIONS])
@@ -62,6 +66,8 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(details::publish), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["show_cancelled show_exists"])
+        .route(routes!(cancel_preview::preview), Need::Sell, Load::Exempt)
+        .errors(&["show_cancelled show_not_published shows_not_ready"])
         .route(routes!(changes::cancel), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["not_as_expected show_cancelled show_not_published shows_not_ready"])

@@ -1,9 +1,9 @@
-//! The form that cancels a show. It opens with the figures of a dry run, so sending it is the confirmation.
+//! The form that cancels a show. It opens with the figures of a preview, so sending it is the confirmation.
 
 use askama::Template;
-use axum::extract::Path;
+use axum::extract::{Path, RawQuery};
 use axum::response::Response;
-use holdfast_model::jobs::DryRun;
+use holdfast_model::jobs::CancelPreview;
 use http::StatusCode;
 use serde_json::json;
 
@@ -23,28 +23,34 @@ struct CancelPage {
     show: Show,
     home: String,
     is_own: bool,
-    dry_run: DryRun,
+    preview: CancelPreview,
     form_state: FormState,
     alert: String,
 }
 
-async fn dry_run(visit: &Visit, show: &Show) -> Result<DryRun, PageError> {
-    visit.api.post(format!("/api{}/cancel", show.path()), json!({ "dryRun": true })).json().await
+async fn preview(visit: &Visit, show: &Show, is_exact: bool) -> Result<CancelPreview, PageError> {
+    visit.api.get(format!("/api{}/cancel?exact={is_exact}", show.path())).json().await
 }
 
-async fn render(visit: &Visit, show: Show, status: StatusCode, form_state: FormState) -> Result<Response, PageError> {
+async fn render(
+    visit: &Visit,
+    (show, is_exact): (Show, bool),
+    status: StatusCode,
+    form_state: FormState,
+) -> Result<Response, PageError> {
     if show.is_cancelled() {
         return Ok(to_progress(&show.id.to_string()));
     }
-    let dry_run = dry_run(visit, &show).await?;
+    let preview = preview(visit, &show, is_exact).await?;
     let (chrome, alert) = (Chrome::new(visit, "sell"), alert(&form_state, &["message", "final"]));
     let (home, is_own) = (home(visit, &show), is_own(visit, &show));
-    page(status, &CancelPage { chrome, show, home, is_own, dry_run, form_state, alert })
+    page(status, &CancelPage { chrome, show, home, is_own, preview, form_state, alert })
 }
 
 /// `GET /sell/shows/{id}/cancel`
-pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    render(&visit, managed(&visit, &id).await?, StatusCode::OK, FormState::default()).await
+pub async fn show(visit: Visit, Path(id): Path<String>, RawQuery(query): RawQuery) -> Result<Response, PageError> {
+    let is_exact = query.is_some_and(|query| query.split('&').any(|pair| pair == "exact=true"));
+    render(&visit, (managed(&visit, &id).await?, is_exact), StatusCode::OK, FormState::default()).await
 }
 
 /// Cancels the show with the tickets and the sum that the form has shown. The ledger compares only their number.
@@ -55,7 +61,7 @@ async fn cancel(visit: &Visit, show: &Show, form: &Form) -> Result<(), PageError
     // Without the box, a busy sale could keep the show from being cancelled.
     let sold = form.get("sold").parse::<u32>().ok().filter(|_| form.get("regardless").is_empty());
     if sold.is_some() {
-        let sum = dry_run(visit, show).await?.sum();
+        let sum = preview(visit, show, form.get("exact") == "true").await?.sum();
         if sum != form.get("sum") {
             let now = if sum.is_empty() { "no money" } else { sum.as_str() };
             return Err(PageError::conflict(
@@ -80,7 +86,7 @@ pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     match cancel(&visit, &show, &form).await {
         Ok(()) => Ok(to_progress(&id)),
         Err(error) if error.is_correctable() && !error.is_out_of_date() => {
-            render(&visit, show, error.status, form.refused(&error)).await
+            render(&visit, (show, form.get("exact") == "true"), error.status, form.refused(&error)).await
         }
         Err(error) => Err(error),
     }
