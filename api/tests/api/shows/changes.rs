@@ -76,6 +76,21 @@ async fn a_cancellation_refunds_what_its_dry_run_names() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_preview_of_a_large_cancellation_has_totals_unless_it_is_to_be_exact() {
+    let mut show = Show::standing(SHARED_URL, 20, 99).await;
+    let preview = async |show: &mut Show, query| show.send("GET", query, Value::Null).await.is(200).body;
+    let amounts = |amount: u32| json!([{"currency": "USD", "amount": amount, "amountMinor": amount * 100}]);
+    show.send("POST", "/issue", json!({"quantity": 50, "method": "cash"})).await.is(201);
+    assert_eq!(preview(&mut show, "/cancel").await["orders"], 1);
+    show.send("POST", "/issue/file", json!({"text": "barcode,name,price\nB0000001,Ada King,7"})).await.is(200);
+    let totals =
+        json!({"tickets": 51, "soldTickets": 51, "lockedTickets": 0, "amounts": amounts(1_000), "lacksImports": true});
+    assert_eq!(preview(&mut show, "/cancel").await, totals);
+    let exact = preview(&mut show, "/cancel?exact=true").await;
+    assert_eq!((&exact["orders"], &exact["amounts"]), (&json!(2), &amounts(1_007)));
+}
+
+#[tokio::test(start_paused = true)]
 async fn only_operators_cancel_the_shows_of_others() {
     let (mut ann, mut operator) = (Client::new().await, Client::operator().await);
     let mut reader = Client::with_roles(Roles { operator_read: true, ..Roles::default() }).await;

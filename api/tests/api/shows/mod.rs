@@ -12,6 +12,7 @@ mod hidden_prices;
 mod offers;
 mod open;
 mod organising;
+mod own_productions;
 mod prices;
 mod productions;
 mod questions;

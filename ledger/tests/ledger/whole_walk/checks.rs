@@ -81,6 +81,10 @@ impl History {
         if self.version >= Feature::OrganiserIndexes.since() && !world.state.is_filled() {
             tally.meet("a command meets an unfinished fill");
         }
+        // The cursor begins with the position of its source, and these two are the last.
+        if world.rows::<Vec<u8>>(Table::Fill).iter().any(|(_, cursor)| cursor[0] >= 7) {
+            tally.meet("a command meets the fill of shows or tickets");
+        }
         if !world.raw_rows(Table::AnswerCounts).is_empty() {
             tally.meet("an answer is counted");
         }

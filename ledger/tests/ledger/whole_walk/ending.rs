@@ -33,6 +33,7 @@ impl Walk<'_> {
             self.settle()?;
         }
         self.history.personal.check(&self.world)?;
+        super::searches::check(&self.world)?;
 
         let shows = self.world.rows::<Show>(Table::Shows).into_iter();
         let published = shows.filter(|(_, show)| show.status == ShowStatus::Published);

@@ -16,6 +16,7 @@ mod listings;
 mod plan;
 mod provider;
 mod receipts;
+mod searches;
 mod steps;
 mod tally;
 mod walk;
@@ -83,6 +84,7 @@ const EXPECTED: &[&str] = &[
     "a ticket is admitted on several days",
     "a corrected customer is erased",
     "a command meets an unfinished fill",
+    "a command meets the fill of shows or tickets",
     "an answer is counted",
     "an expired hold is released",
     "an expired order is confirmed",

@@ -3,6 +3,7 @@
 use holdfast_ledger::entities::Policy;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::gates::{Gate, person, tonight};
+use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::refunds::capture;
 use holdfast_testkit::shows::{Show, each, segment};
 use holdfast_testkit::world::World;
@@ -178,6 +179,18 @@ async fn a_cancellation_names_its_tickets_and_their_sum_unless_staff_accept_furt
     let again = theatre.organiser.answer(again, &cancel, &[("final", "yes")]).await.is(409).has("concerns 2 tickets.");
     theatre.issue(sale).await;
     theatre.organiser.answer(again, &cancel, &[("final", "yes"), ("regardless", "yes")]).await.is(303);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_large_show_is_cancelled_with_its_totals_or_its_exact_figures() {
+    for (query, label) in [("", "Paid here, and not yet returned"), ("?exact=true", "To refund")] {
+        let mut show = Show::standing(SHARED_URL, 20, 99).await;
+        show.send("POST", "/issue", json!({"quantity": 51, "method": "cash"})).await.is(201);
+        let cancel = format!("/sell/shows/{}/cancel", show.id);
+        let operator = Browser::operator().await;
+        let page = operator.get(&format!("{cancel}{query}")).await.is(200).has(label).has("$1,020.00");
+        operator.answer(page, &cancel, &[("final", "yes")]).await.is(303);
+    }
 }
 
 #[tokio::test(start_paused = true)]
