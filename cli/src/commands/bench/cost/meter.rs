@@ -21,6 +21,7 @@ const SETTLING: Duration = Duration::from_secs(3);
 const IDLE: Duration = Duration::from_secs(27);
 /// The meanings of a process's counters of allocations.
 const ALLOCATED: [Quantity; 2] = [Quantity::Allocations, Quantity::AllocatedBytes];
+const RECEIVED: [Quantity; 2] = [Quantity::PageBytes, Quantity::EmailBytes];
 const REQUESTS: &str = "holdfast_http_requests_total";
 
 /// Something that is counted.
@@ -29,6 +30,8 @@ pub enum Quantity {
     Instructions(Role),
     Allocations,
     AllocatedBytes,
+    PageBytes,
+    EmailBytes,
     RowsRead,
     RowsWritten,
     Commands,
@@ -87,7 +90,8 @@ impl Counts {
 
 pub struct Meter<'a> {
     site: &'a Site,
-    callgrind: &'a Callgrind,
+    /// `None`: instructions and allocations are not counted.
+    callgrind: Option<&'a Callgrind>,
     scraper: Scraper,
     /// The directory that keeps the profiles.
     profiles: Option<PathBuf>,
@@ -98,7 +102,7 @@ pub struct Meter<'a> {
 impl<'a> Meter<'a> {
     pub async fn calibrate(
         site: &'a Site,
-        callgrind: &'a Callgrind,
+        callgrind: Option<&'a Callgrind>,
         profiles: Option<PathBuf>,
     ) -> Result<Meter<'a>, Failure> {
         let scraper = Scraper::new(&site.operators(), TIMEOUT)?;
@@ -138,6 +142,7 @@ impl<'a> Meter<'a> {
     ) -> Result<(Counts, Duration), Failure> {
         let mut before = Counts::of_nodes(&mut self.scraper).await?;
         before.add(&self.read_rows().await?, 1.0);
+        before.add_each(RECEIVED, self.site.received_bytes());
         self.take_profiles(None).await?;
         before.add(&self.read_allocated()?, 1.0);
         let started = Instant::now();
@@ -147,20 +152,23 @@ impl<'a> Meter<'a> {
         let took = started.elapsed();
         counts.add(&self.read_allocated()?, 1.0);
         counts.add(&self.read_rows().await?, 1.0);
+        counts.add_each(RECEIVED, self.site.received_bytes());
         counts.add(&Counts::of_nodes(&mut self.scraper).await?, 1.0);
         counts.add(&before, -1.0);
         Ok((counts, took))
     }
 
     /// Returns the processes that run under Callgrind.
-    fn processes(&self) -> impl Iterator<Item = &(Role, u32)> {
-        self.site.pids().iter().filter(|(role, _)| matches!(role, Role::Leader | Role::Payments | Role::Notifications))
+    fn processes(&self) -> Vec<(&'a Callgrind, Role, u32)> {
+        let pids = self.site.pids().iter();
+        let traced = pids.filter(|(role, _)| matches!(role, Role::Leader | Role::Payments | Role::Notifications));
+        traced.filter_map(|(role, pid)| Some((self.callgrind?, *role, *pid))).collect()
     }
 
     fn read_allocated(&self) -> Result<Counts, Failure> {
         let mut counts = Counts::default();
-        for (_, pid) in self.processes() {
-            counts.add_each(ALLOCATED, self.callgrind.allocated(*pid)?);
+        for (callgrind, _, pid) in self.processes() {
+            counts.add_each(ALLOCATED, callgrind.allocated(pid)?);
         }
         Ok(counts)
     }
@@ -179,10 +187,10 @@ impl<'a> Meter<'a> {
 
     async fn take_profiles(&self, name: Option<&str>) -> Result<Counts, Failure> {
         let mut counts = Counts::default();
-        for (role, pid) in self.processes() {
+        for (callgrind, role, pid) in self.processes() {
             let file = |name| format!("{name}.{role:?}.callgrind").to_lowercase();
             let copy = self.profiles.as_ref().zip(name).map(|(dir, name)| dir.join(file(name)));
-            counts.0.insert(Quantity::Instructions(*role), self.callgrind.take(*pid, copy).await? as f64);
+            counts.0.insert(Quantity::Instructions(role), callgrind.take(pid, copy).await? as f64);
         }
         Ok(counts)
     }

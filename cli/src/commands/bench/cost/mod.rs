@@ -2,11 +2,12 @@
 //!
 //! One node and both services run under Callgrind. Buyers take their turns one at a time and at fixed intervals, because
 //! the size of a batch would depend on the machine. So the counts leave out what batches save, and what followers cost.
-//! A second table has the work of the [`kernel`] for three nodes.
+//! Further tables have [`others`], and the work of the [`kernel`] for three nodes.
 
 mod callgrind;
 mod kernel;
 mod meter;
+mod others;
 mod report;
 
 use std::path::{Path, PathBuf};
@@ -44,7 +45,7 @@ fn interval(stage: Stage) -> Duration {
     Duration::from_millis(if stage == Stage::Payment { 700 } else { 150 })
 }
 
-/// Count the instructions, allocations, commands and requests of one lock and one purchase (needs Valgrind, strace and cc)
+/// Count the instructions, allocations, bytes, rows and requests of a lock, a purchase and a loser (needs Valgrind, strace and cc)
 #[derive(Debug, Args)]
 pub struct CostArgs {
     /// The program to measure, such as the last release [default: this one]
@@ -56,6 +57,9 @@ pub struct CostArgs {
     /// Count only the work of the kernel, which needs no Valgrind
     #[arg(long, conflicts_with_all = ["profiles", "write"])]
     kernel_only: bool,
+    /// Count only bytes, rows and requests, which a debug build gives as well, and which need no tools
+    #[arg(long, conflicts_with_all = ["kernel_only", "profiles", "write"])]
+    rows_only: bool,
     /// Keep the profile of each stage and process in this directory, for callgrind_annotate
     #[arg(long, value_name = "DIR")]
     profiles: Option<PathBuf>,
@@ -94,28 +98,33 @@ async fn measure(args: &CostArgs, dir: &Path, report: &mut Report) -> Result<(),
         idle_timeout: IDLE_TIMEOUT_MAX,
     };
     if !args.kernel_only {
-        under_callgrind(args, plan.clone(), dir, report).await?;
+        on_one_node(args, plan.clone(), dir, report).await?;
     }
-    let site = Site::start(plan, &dir.join("kernel")).await?;
-    report.kernel = kernel::measure(&site, args.buyers * KERNEL_BUYERS_FACTOR, dir).await?;
+    if !args.rows_only {
+        let site = Site::start(plan, &dir.join("kernel")).await?;
+        report.kernel = kernel::measure(&site, args.buyers * KERNEL_BUYERS_FACTOR, dir).await?;
+    }
     Ok(())
 }
 
-async fn under_callgrind(args: &CostArgs, plan: SitePlan, dir: &Path, report: &mut Report) -> Result<(), Failure> {
-    let callgrind = Callgrind::prepare(&plan.program, dir).await?;
+async fn on_one_node(args: &CostArgs, plan: SitePlan, dir: &Path, report: &mut Report) -> Result<(), Failure> {
+    let callgrind = if args.rows_only { None } else { Some(Callgrind::prepare(&plan.program, dir).await?) };
     let plan = SitePlan {
-        program: callgrind.launcher(),
+        program: callgrind.as_ref().map_or_else(|| plan.program.clone(), Callgrind::launcher),
         nodes: 1,
         conditions: Conditions::default(),
         idle_timeout: Duration::ZERO,
         ..plan
     };
-    say_aside!("starting a node and the services under Callgrind …");
+    say_aside!("starting a node and the services …");
     let site = Site::start(plan, dir).await?;
-    let mut meter = Meter::calibrate(&site, &callgrind, args.profiles.clone()).await?;
+    let mut meter = Meter::calibrate(&site, callgrind.as_ref(), args.profiles.clone()).await?;
     report.idle = meter.idle().clone();
     measure_locks(&site, &mut meter, args.buyers * LOCKS_PER_BUYER, report).await?;
-    measure_purchases(&site, &mut meter, args.buyers, report).await
+    measure_purchases(&site, &mut meter, args.buyers, report).await?;
+    PolicyChange::raise_locks(&site.operator(), LOCKS_PER_USER_MAX).await?;
+    report.others = others::measure(&site, &mut meter, args.buyers).await?;
+    Ok(())
 }
 
 async fn measure_locks(site: &Site, meter: &mut Meter<'_>, count: u32, report: &mut Report) -> Result<(), Failure> {

@@ -1,4 +1,4 @@
-//! The counts as Markdown tables: one with a column for each stage, and one with the rows of a purchase by table.
+//! The counts as Markdown tables: the stages of a purchase, other work, and the rows of a purchase by table.
 
 use holdfast_ledger::storage::tables::Table;
 
@@ -16,6 +16,7 @@ pub struct Report {
     pub kernel: String,
     /// The stages of a purchase, by their titles.
     pub stages: Vec<(&'static str, Counts)>,
+    pub others: Vec<(&'static str, Counts)>,
 }
 
 impl Report {
@@ -26,17 +27,31 @@ impl Report {
         columns.extend(self.stages.iter().map(|(title, counts)| (*title, counts)));
         columns.extend((!self.stages.is_empty()).then_some(("whole purchase", &purchase)));
         columns.push(("an idle second", &self.idle));
-        let row = |title: &str, cell: &dyn Fn(&Counts) -> String| -> Vec<String> {
-            [title.to_string()].into_iter().chain(columns.iter().map(|(_, counts)| cell(counts))).collect()
-        };
-        let mut rows = vec![row("million instructions", &|counts| rounded(instructions(counts) / 1e6, 2))];
-        for quantity in self.lock.0.keys().filter(|it| !matches!(it, Quantity::ReadFrom(_) | Quantity::WrittenTo(_))) {
-            let (title, unit, decimals) = form(*quantity);
-            rows.push(row(title, &|counts| rounded(counts.0.get(quantity).unwrap_or(&0.0) / unit, decimals)));
+        let mut tables = by_quantity(&columns);
+        if !self.others.is_empty() {
+            let others: Vec<_> = self.others.iter().map(|(title, counts)| (*title, counts)).collect();
+            tables = format!("{tables}\n{}", by_quantity(&others));
         }
-        let header = [""].into_iter().chain(columns.iter().map(|(title, _)| *title));
-        table(header.map(str::to_string).collect(), rows.into_iter()) + &rows_by_table(&purchase)
+        tables + &rows_by_table(&purchase)
     }
+}
+
+/// Returns a table with a row for each quantity of its first column.
+fn by_quantity(columns: &[(&str, &Counts)]) -> String {
+    let row = |title: &str, cell: &dyn Fn(&Counts) -> String| -> Vec<String> {
+        [title.to_string()].into_iter().chain(columns.iter().map(|(_, counts)| cell(counts))).collect()
+    };
+    let Counts(first) = columns[0].1;
+    let mut rows = Vec::new();
+    if first.contains_key(&Quantity::Instructions(Role::Leader)) {
+        rows.push(row("million instructions", &|counts| rounded(instructions(counts) / 1e6, 2)));
+    }
+    for quantity in first.keys().filter(|it| !matches!(it, Quantity::ReadFrom(_) | Quantity::WrittenTo(_))) {
+        let (title, unit, decimals) = form(*quantity);
+        rows.push(row(title, &|counts| rounded(counts.0.get(quantity).unwrap_or(&0.0) / unit, decimals)));
+    }
+    let header = [""].into_iter().chain(columns.iter().map(|(title, _)| *title));
+    table(header.map(str::to_string).collect(), rows.into_iter())
 }
 
 /// Returns the tables of which a purchase reads or writes a row, those with the most writes first.
@@ -65,6 +80,8 @@ pub fn form(quantity: Quantity) -> (&'static str, f64, usize) {
         Quantity::Instructions(_) => ("… of the node", 1e6, 2),
         Quantity::Allocations => ("allocations", 1.0, 0),
         Quantity::AllocatedBytes => ("kB allocated", 1e3, 0),
+        Quantity::PageBytes => ("kB of pages", 1e3, 1),
+        Quantity::EmailBytes => ("kB of emails", 1e3, 1),
         Quantity::RowsRead | Quantity::ReadFrom(_) => ("rows read by key", 1.0, 0),
         Quantity::RowsWritten | Quantity::WrittenTo(_) => ("rows written", 1.0, 0),
         Quantity::Commands => ("commands of clients", 1.0, 1),
@@ -94,7 +111,7 @@ mod tests {
             Counts(roles.map(|(role, count)| (Quantity::Instructions(role), count)).into())
         };
         let stages = vec![("page", counts(1e6, -1e3)), ("payment", counts(2e6, 4e6))];
-        let text = Report { idle: counts(1e4, 0.0), lock: counts(5e5, 0.0), stages, kernel: String::new() }.markdown();
+        let text = Report { idle: counts(1e4, 0.0), lock: counts(5e5, 0.0), stages, ..Report::default() }.markdown();
         let cells = |line: usize| text.lines().nth(line).expect("a row").replace(' ', "");
         assert_eq!(cells(2), "|millioninstructions|0.50|1.00|6.00|7.00|0.01|");
         assert_eq!(cells(4), "|…ofpayments|0.00|0.00|4.00|4.00|0.00|");

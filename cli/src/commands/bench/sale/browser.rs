@@ -15,8 +15,8 @@ use holdfast_measure::http::{Response, exchange};
 use http_body_util::{BodyExt, Full};
 use hyper::body::Incoming;
 use hyper::header::{
-    ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, RETRY_AFTER,
-    SET_COOKIE,
+    ACCEPT, ACCEPT_ENCODING, ACCEPT_LANGUAGE, CONTENT_ENCODING, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue,
+    RETRY_AFTER, SET_COOKIE,
 };
 use hyper::{Method, Request};
 use serde::Serialize;
@@ -65,6 +65,8 @@ pub struct Browser {
     hidden: [String; 2],
     /// The address that a proxy forwards. `None`: loopback, which has no limits.
     address: Option<Ipv4Addr>,
+    pub accepts_gzip: bool,
+    pub language: Option<&'static str>,
     /// It inflates only so much of a compressed response, which saves the benchmark's CPU time.
     pub inflated_bytes_max: u64,
     pub rejections: Vec<Rejection>,
@@ -77,6 +79,8 @@ impl Browser {
             cookies: BTreeMap::new(),
             hidden: Default::default(),
             address: None,
+            accepts_gzip: false,
+            language: None,
             inflated_bytes_max: u64::MAX,
             rejections: Vec::new(),
         }
@@ -84,7 +88,7 @@ impl Browser {
 
     /// Returns a browser that accepts gzip, and whose address a trusted proxy forwards.
     pub fn remote(pool: Arc<Pool>, address: Ipv4Addr) -> Browser {
-        Browser { address: Some(address), ..Browser::new(pool) }
+        Browser { address: Some(address), accepts_gzip: true, ..Browser::new(pool) }
     }
 
     /// Sends one request without retries, as a page's script does.
@@ -181,6 +185,7 @@ impl Browser {
         let mut connection = self.pool.connect().await?;
         let mut response = exchange(&mut connection.sender, request).await.map_err(io::Error::other)?;
         self.pool.keep(connection);
+        self.pool.received_bytes.fetch_add(response.body.len() as u64, Ordering::Relaxed);
         if header(&response, CONTENT_ENCODING) == "gzip" {
             let mut body = Vec::new();
             GzDecoder::new(&response.body[..]).take(self.inflated_bytes_max).read_to_end(&mut body)?;
@@ -205,7 +210,13 @@ impl Browser {
             request = request.header(COOKIE, cookies.join("; "));
         }
         if let Some(address) = self.address {
-            request = request.header("x-forwarded-for", address.to_string()).header(ACCEPT_ENCODING, "gzip");
+            request = request.header("x-forwarded-for", address.to_string());
+        }
+        if self.accepts_gzip {
+            request = request.header(ACCEPT_ENCODING, "gzip");
+        }
+        if let Some(language) = self.language {
+            request = request.header(ACCEPT_LANGUAGE, language);
         }
         if method == Method::POST {
             request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");

@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep};
 
 use super::browser::{Browser, Rejection, Step, Streams, header, html, quoted_after};
 
-/// Tickets of one buyer.
+/// Tickets of one buyer, unless they are given another number.
 pub const PARTY: u32 = 2;
 /// How long a buyer waits for the page and for the lock, from their arrival. If they are told to retry later than that,
 /// they give up at once.
@@ -57,11 +57,16 @@ pub struct Buyer {
     /// The path of the show's page.
     show: String,
     number: usize,
+    pub party: u32,
+    /// The code of a discount.
+    pub code: Option<&'static str>,
     /// The end of their patience for the page and the lock.
     pub deadline: Instant,
     /// The category that they chose on the last page, as the form names it.
     category: String,
     pub order: String,
+    /// The fields of the checkout's questions, each with a name.
+    answers: String,
     timeline: Timeline,
     streams: Arc<Streams>,
     /// The path of the live stream that the order's page names.
@@ -76,9 +81,12 @@ impl Buyer {
             browser,
             show: format!("/shows/{show}"),
             number,
+            party: PARTY,
+            code: None,
             deadline,
             category: String::new(),
             order: String::new(),
+            answers: String::new(),
             timeline: Timeline::default(),
             streams,
             live_path: None,
@@ -107,14 +115,19 @@ impl Buyer {
     }
 
     pub async fn open_show(&mut self) -> Result<(), Exit> {
-        let response = self.browser.get(Step::Page, self.deadline, &self.show).await;
+        let path = format!("{}{}", self.show, self.code_field('?'));
+        let response = self.browser.get(Step::Page, self.deadline, &path).await;
         let page = expect(Step::Page, response, StatusCode::OK)?;
         self.timeline.page = Some(Instant::now());
         self.choose(&page)
     }
 
+    fn code_field(&self, separator: char) -> String {
+        self.code.map(|code| format!("{separator}code={code}")).unwrap_or_default()
+    }
+
     fn choose(&mut self, page: &Response) -> Result<(), Exit> {
-        let offers = offers(html(page));
+        let offers = offers(html(page), self.party);
         if offers.is_empty() {
             return Err(Exit::Failed("a show's page without offers".into()));
         }
@@ -127,7 +140,8 @@ impl Buyer {
     /// Becomes a guest and locks the best tickets of the chosen category, or of another if that one is gone.
     pub async fn lock(&mut self) -> Result<(), Exit> {
         loop {
-            let (path, fields) = (format!("{}/best", self.show), format!("tickets={PARTY}&category={}", self.category));
+            let path = format!("{}/best", self.show);
+            let fields = format!("tickets={}&category={}{}", self.party, self.category, self.code_field('&'));
             match self.browser.submit(Step::Order, self.deadline, &path, &fields).await {
                 Some(page) if page.status == StatusCode::CONFLICT => self.choose(&page)?,
                 response => {
@@ -145,6 +159,11 @@ impl Buyer {
     pub async fn open_checkout(&mut self) -> Result<(), Exit> {
         let page = self.open_order(Step::Checkout, Instant::now() + HOLDER_TIMEOUT).await?;
         self.live_path = quoted_after(html(&page), "data-live=").map(str::to_string);
+        let questions = html(&page).split("name=\"answer.").skip(1).filter_map(|rest| rest.split('"').next());
+        self.answers = questions
+            .zip('A'..)
+            .map(|(id, initial)| format!("&answer.{id}=J%C3%BCrgen+{initial}.+Wei%C3%9F"))
+            .collect();
         Ok(())
     }
 
@@ -154,7 +173,7 @@ impl Buyer {
             self.live.spawn(self.browser.follow(&path, self.streams.clone()));
         }
         self.timeline.payment_sent = Some(Instant::now());
-        let fields = format!("token=tok_visa&email=buyer-{}%40holdfast.example", self.order);
+        let fields = format!("token=tok_visa&email=buyer-{}%40holdfast.example{}", self.order, self.answers);
         self.submit_order_form(Step::Payment, "pay", &fields).await.map(drop)
     }
 
@@ -199,8 +218,8 @@ pub fn expect(step: Step, response: Option<Response>, status: StatusCode) -> Res
 }
 
 /// Returns the categories of a show's page, each with whether it can be chosen.
-fn offers(html: &str) -> Vec<(&str, bool)> {
+fn offers(html: &str, party: u32) -> Vec<(&str, bool)> {
     let offers = html.split("name=\"seen-").skip(1).filter_map(|rest| rest.split("</fieldset>").next());
-    let fits = |offer| quoted_after(offer, " max=").and_then(|most| most.parse().ok()) >= Some(PARTY);
+    let fits = |offer| quoted_after(offer, " max=").and_then(|most| most.parse().ok()) >= Some(party);
     offers.filter_map(|offer| Some((quoted_after(offer, "value=")?, fits(offer)))).collect()
 }

@@ -39,6 +39,7 @@ struct Server {
 #[derive(Default)]
 struct Arrivals {
     emails: u64,
+    bytes: u64,
     /// By the id of the order.
     confirmations: HashMap<String, Instant>,
 }
@@ -66,6 +67,11 @@ impl Mailbox {
     /// Returns the number of all accepted emails.
     pub fn emails(&self) -> u64 {
         self.server.arrivals().emails
+    }
+
+    /// Returns their size.
+    pub fn bytes(&self) -> u64 {
+        self.server.arrivals().bytes
     }
 
     /// Waits for the confirmations of these orders, and returns when each arrived.
@@ -126,6 +132,7 @@ impl Server {
         self.delay(ACCEPTING).await;
         let mut arrivals = self.arrivals();
         arrivals.emails += 1;
+        arrivals.bytes += email.len() as u64;
         if let Some(order) = String::from_utf8_lossy(&email[..email.len().min(HEADERS_BYTES_MAX)])
             .split_once("<confirmed.")
             .and_then(|(_, rest)| rest.split('.').next())

@@ -13,11 +13,12 @@
 
 mod args;
 mod backlog;
-mod browser;
+pub(super) mod browser;
 pub(super) mod buyer;
 mod chart;
 mod cost;
 mod crowd;
+pub(super) mod loser;
 mod mailbox;
 mod on_sale;
 mod pool;

@@ -2,6 +2,7 @@
 //! rejected buyer costs the benchmark and the nodes little.
 
 use std::io;
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use holdfast_measure::http::Sender;
@@ -12,6 +13,8 @@ use crate::commands::bench::http::Target;
 /// The connections to one node.
 pub struct Pool {
     pub target: Target,
+    /// The bytes of the bodies of all responses but streams, as they were sent.
+    pub received_bytes: AtomicU64,
     /// Bounds the connections to all nodes.
     permits: Arc<Semaphore>,
     /// Open connections that nobody uses, the last used one at the end.
@@ -27,7 +30,7 @@ pub struct Connection {
 impl Pool {
     /// Makes a pool that keeps at most `idle_max` unused connections.
     pub fn new(target: Target, permits: Arc<Semaphore>, idle_max: usize) -> Pool {
-        Pool { target, permits, idle: Mutex::default(), idle_max }
+        Pool { target, received_bytes: AtomicU64::new(0), permits, idle: Mutex::default(), idle_max }
     }
 
     /// Returns a pool for the same node and with the same bounds.

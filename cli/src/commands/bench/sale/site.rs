@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use holdfast_measure::usage;
@@ -182,6 +183,17 @@ impl Site {
             true => Err(Failure::failed("a buyer has paid and got no email")),
             false => Ok(()),
         }
+    }
+
+    /// Returns the bytes of the pages that [its browsers](Site::browser) have received, and those of all emails.
+    pub fn received_bytes(&self) -> [u64; 2] {
+        let pages = self.pools.iter().map(|pool| pool.received_bytes.load(Ordering::Relaxed)).sum();
+        [pages, self.mailbox.as_ref().map_or(0, Mailbox::bytes)]
+    }
+
+    /// Returns the token that makes a user the first operator.
+    pub async fn operator_token(&self) -> Result<String, Failure> {
+        self.processes.cluster().operator_token().await
     }
 
     pub fn provider(&self) -> Option<&Provider> {

@@ -32,6 +32,11 @@ pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> 
     publish_in_sections(site, seats, SECTION_SEATS, standing, has_room).await
 }
 
+/// Publishes a show that has only seats, and these further `details`.
+pub async fn publish_with(site: &Site, seats: u32, details: Value) -> Result<Stadium, Failure> {
+    create(site, seats, SECTION_SEATS, 0, details).await
+}
+
 /// Like [`publish`], with so many seats in a section. Sections are numbered from 1.
 pub async fn publish_in_sections(
     site: &Site,
@@ -39,6 +44,21 @@ pub async fn publish_in_sections(
     section_seats: u32,
     standing: u32,
     has_room: bool,
+) -> Result<Stadium, Failure> {
+    let stadium = create(site, seats, section_seats, standing, json!({})).await?;
+    if has_room {
+        let room = ApiRequest::put(format!("/api/shows/{}/room", stadium.id), json!({ "mode": "anonymous" }));
+        site.client.send(room.by(&stadium.organiser)).await?.expect(200, "the waiting room")?;
+    }
+    Ok(stadium)
+}
+
+async fn create(
+    site: &Site,
+    seats: u32,
+    section_seats: u32,
+    standing: u32,
+    mut show: Value,
 ) -> Result<Stadium, Failure> {
     let name = format!("{:08x}", rand::random::<u32>());
     let organiser = Seller::sign_up(&site.client, &format!("{name}@holdfast.example"), "bench-password").await?;
@@ -48,10 +68,12 @@ pub async fn publish_in_sections(
     // With a profile, each purchase has a receipt.
     saved.expect(200, "the organiser's profile")?;
     let send = async |path: String, body: Option<Value>| post(&site.client, &organiser.account, &path, body).await;
-    let show = json!({
-        "name": format!("Tour {name}"), "venue": "Stadium", "timeZone": "UTC", "startsAt": "2099-06-01T19:00:00Z",
-        "currency": "USD",
-    });
+    show["name"] = format!("Tour {name}").into();
+    for (field, value) in
+        [("venue", "Stadium"), ("timeZone", "UTC"), ("startsAt", "2099-06-01T19:00:00Z"), ("currency", "USD")]
+    {
+        show[field] = value.into();
+    }
     let id = id_of(&send("/api/shows".into(), Some(show)).await?);
     let categories = format!("/api/shows/{id}/categories");
     if seats > 0 {
@@ -66,11 +88,6 @@ pub async fn publish_in_sections(
         send(categories, Some(json!({ "name": "Standing", "price": "50.00", "capacity": standing }))).await?;
     }
     send(format!("/api/shows/{id}/publish"), None).await?;
-    if has_room {
-        let room =
-            ApiRequest::put(format!("/api/shows/{id}/room"), json!({ "mode": "anonymous" })).by(&organiser.account);
-        site.client.send(room).await?.expect(200, "the waiting room")?;
-    }
     Ok(Stadium { id, organiser: organiser.account })
 }
 

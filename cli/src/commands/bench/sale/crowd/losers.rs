@@ -1,18 +1,13 @@
-//! Losers: each opens the seat map, requests two seats that others have locked, and gets the map again.
+//! Losers who arrive at a steady rate.
 
 use std::time::Duration;
 
-use hyper::StatusCode;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
 use super::shop::Shop;
-use crate::commands::bench::sale::browser::{Browser, Step};
-use crate::commands::bench::sale::buyer::{Exit, HOLDER_TIMEOUT, PARTY, expect};
-
-/// The alert of a lost race, and the beginning of the page in which it is. Its status is that of any wrong form.
-const ALERT: &str = "Another buyer was faster";
-const ALERT_WITHIN_BYTES: u64 = 24_000;
+use crate::commands::bench::sale::buyer::PARTY;
+use crate::commands::bench::sale::loser::lose;
 
 /// Returns the number of losers who arrive in this time.
 pub fn count(per_s: f64, duration: Duration) -> u32 {
@@ -27,8 +22,7 @@ pub async fn compete(shop: &Shop, per_s: f64, duration: Duration) {
     for (number, seats) in (0..count(per_s, duration)).zip(choices) {
         let due = start + Duration::from_secs_f64(f64::from(number) / per_s);
         sleep_until(due).await;
-        let fields: Vec<String> = seats.iter().map(|seat| format!("seat={}", seat.replace('=', "%3D"))).collect();
-        let visit = lose(shop.visitors.browser(number), shop.map.clone(), fields.join("&"));
+        let visit = lose(shop.visitors.browser(number), shop.map.clone(), seats.to_vec());
         let counter = shop.counter.clone();
         visits.spawn(async move {
             let late_ms = due.elapsed().as_millis() as u64;
@@ -40,16 +34,4 @@ pub async fn compete(shop: &Shop, per_s: f64, duration: Duration) {
     }
     visits.join_all().await;
     sleep_until(start + duration).await;
-}
-
-async fn lose(mut browser: Browser, map: String, fields: String) -> Result<(), Exit> {
-    let deadline = Instant::now() + HOLDER_TIMEOUT;
-    expect(Step::Page, browser.get(Step::Page, deadline, &map).await, StatusCode::OK)?;
-    browser.inflated_bytes_max = ALERT_WITHIN_BYTES;
-    let response = browser.submit(Step::Order, deadline, &map, &fields).await;
-    let page = expect(Step::Order, response, StatusCode::BAD_REQUEST)?;
-    match String::from_utf8_lossy(&page.body).contains(ALERT) {
-        true => Ok(()),
-        false => Err(Exit::Failed("another alert than that of a lost race".into())),
-    }
 }

@@ -11,8 +11,9 @@ use super::visitors::Visitors;
 use crate::client::ApiRequest;
 use crate::commands::bench::prepare::{PRICE, TIMEOUT};
 use crate::commands::bench::sale::args::SaleArgs;
-use crate::commands::bench::sale::browser::{Step, header, html};
+use crate::commands::bench::sale::browser::{Step, header};
 use crate::commands::bench::sale::buyer::expect;
+use crate::commands::bench::sale::loser::seats_of;
 use crate::commands::bench::sale::site::Site;
 use crate::commands::bench::sale::stadium;
 use crate::failure::Failure;
@@ -52,8 +53,7 @@ impl Shop {
         if header(&page, CONTENT_ENCODING) != "gzip" {
             return Err(Failure::failed("the seat map is not compressed"));
         }
-        let seats = html(&page).split("name=\"seat\" value=\"").skip(1).filter_map(|rest| rest.split('"').next());
-        let mut contested: Vec<String> = seats.map(str::to_string).collect();
+        let mut contested = seats_of(&page);
         if contested.len() < CONTESTED_MIN {
             return Err(Failure::failed("the seat map has no seats"));
         }
