@@ -159,7 +159,9 @@ pub(crate) fn choose_category(
         .into_iter()
         .partition(|(_, category)| show.has_stopped_selling(category, access.now_ms()));
     if preferred.is_empty() && !over.is_empty() {
-        return Err(Refusal::NotOnSale { show: party.show, reason: Closed::Ended });
+        let is_closed = over.iter().all(|(_, category)| category.is_closed());
+        let ended = Refusal::NotOnSale { show: party.show, reason: Closed::Ended };
+        return Err(if is_closed { Refusal::SlotClosed } else { ended });
     }
     let names = |category| price_names(category, party.quantity, &party.price_names, access.now_ms(), has_current);
     let mut quotes: Vec<_> =
@@ -180,6 +182,11 @@ pub(crate) fn choose_category(
     });
     if let Some(reason) = unavailable.filter(|_| quotes.is_empty()) {
         return Err(reason.into());
+    }
+    let split = quotes.iter().find_map(|quote| quote.category.check_sets(&quote.names).err());
+    quotes.retain(|quote| quote.category.check_sets(&quote.names).is_ok());
+    if let Some(split) = split.filter(|_| quotes.is_empty()) {
+        return Err(Refusal::Price(split));
     }
     let is_within =
         |quote: &Quote| party.price_max.is_none_or(|max| max.compared_with(quote.highest_minor, currency).is_ge());
@@ -203,9 +210,11 @@ fn offered(category: &Category) -> u32 {
 /// Returns why none of these categories seats a party.
 pub(crate) fn shortage<'a>(quantity: u32, mut categories: impl Iterator<Item = &'a Category> + Clone) -> Refusal {
     let largest = categories.clone().map(offered).max().unwrap_or(0);
-    if categories.clone().any(|category| category.stock.free >= quantity && !category.is_promised()) {
+    if categories.clone().next().is_some() && categories.clone().all(Category::is_closed) {
+        Refusal::SlotClosed
+    } else if categories.clone().any(|category| category.stock.free >= quantity && !category.is_promised()) {
         Refusal::NoAdjacentSeats { largest }
-    } else if categories.any(|category| category.unsold() >= quantity) {
+    } else if categories.any(|category| category.unsold() >= quantity && !category.is_closed()) {
         Refusal::AllHeld { largest }
     } else {
         Refusal::SoldOut { largest }

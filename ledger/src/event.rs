@@ -141,6 +141,12 @@ pub enum More {
     },
     /// The notice is for the buyer of an order that awaits a bank transfer.
     UnpaidNotice,
+    /// The fields in `more`, a category's slot, and the set of each price in its event. Since version 12 of the cluster.
+    TimedCategory {
+        slot: Option<crate::entities::Slot>,
+        sets: Vec<Option<u32>>,
+        more: Box<More>,
+    },
 }
 
 /// What has happened to a user's payouts or bank account, or to their loose tickets.

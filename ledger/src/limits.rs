@@ -256,6 +256,8 @@ pub const SEGMENT_SEATS_MAX: usize = 128;
 pub const LABEL_CHARS_MAX: usize = 60;
 /// The number of tickets that one request for the best available asks for.
 pub const PARTY_MAX: usize = 10;
+/// The sizes of a set, which fits into one party.
+pub const SET_SIZES: std::ops::RangeInclusive<u32> = 2..=PARTY_MAX as u32;
 /// The number of length classes of free runs. A run of the last class leaves two seats or more next to any party.
 pub const RUN_CLASSES: usize = PARTY_MAX + 2;
 /// The number of categories that a buyer names.

@@ -211,6 +211,14 @@ pub enum Field {
     GateCategories,
     /// The first day of a show, from which the days of locked or sold tickets count.
     FirstDay,
+    /// The time of a category's entry.
+    Slot,
+    /// The closing of a category that is no slot.
+    Closed,
+    /// The start of a show, which is after one of its slots or more than a day before.
+    SlotStart,
+    /// The end of a show with slots, which would last several days.
+    SlotDays,
 }
 
 /// What is wrong with a segment of a seating plan.
@@ -658,6 +666,8 @@ pub enum Refusal {
         held: u32,
     },
     Listing(ListingRefusal),
+    /// The organiser has closed the slot.
+    SlotClosed,
 }
 
 impl From<ListingRefusal> for Refusal {

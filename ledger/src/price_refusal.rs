@@ -41,4 +41,12 @@ pub enum PriceRefusal {
         at: u32,
         taken: u32,
     },
+    /// The price is for sets `of` this many tickets, and the request has another number.
+    IncompleteSet {
+        of: u32,
+    },
+    /// A set has too few or too many tickets.
+    InvalidSet {
+        at: u32,
+    },
 }

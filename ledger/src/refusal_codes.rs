@@ -355,6 +355,9 @@ refusal_codes! {
         "A ticket that its seller sends cannot stay on sale after the start";
     Price(PriceRefusal::NotAvailable(_)) => "price_not_available", 409,
         "The price needs another code, is outside its period, or has reached its limit; see `reason`";
+    Price(PriceRefusal::IncompleteSet { .. }) => "incomplete_set", 409,
+        "The tickets of a set are sold and exchanged together; see `setOf`";
+    SlotClosed => "slot_closed", 409, "This time of entry is closed";
     Price(PriceRefusal::LimitTooLow { .. }) | Discount(DiscountRefusal::LimitTooLow { .. }) => "limit_too_low", 409,
         "The limit is below the tickets held and sold with a code",
         "The limit is below the number of tickets that are locked or sold at the price, or with a code";
@@ -406,6 +409,6 @@ refusal_codes! {
     | Discount(DiscountRefusal::InvalidPercent | DiscountRefusal::InvalidCodes | DiscountRefusal::InvalidUntil)
     | Discount(DiscountRefusal::InvalidCode { .. } | DiscountRefusal::UnknownCode { .. })
     | Price(PriceRefusal::InvalidPeriod { .. } | PriceRefusal::InvalidCode { .. } | PriceRefusal::InvalidTaxRate)
-    | Price(PriceRefusal::MayBeRenamed { .. }) => "invalid", 400, "Invalid value",
+    | Price(PriceRefusal::MayBeRenamed { .. } | PriceRefusal::InvalidSet { .. }) => "invalid", 400, "Invalid value",
         "The value of `field` is missing, malformed or out of bounds";
 }

@@ -129,6 +129,10 @@ pub(crate) fn resale_end_ms(
     let days = show.zip(ticket.tagged.days).map(|(show, days)| show.day_spans(days));
     let days_end_ms = resale_days_end_ms(&days.unwrap_or_default(), version);
     let ends_ms = transfers_end_ms(ticket, show).min(sale_ends_ms(ticket)).min(days_end_ms.unwrap_or(u64::MAX));
+    let slot_end_ms = show.zip(ticket.allocation).and_then(|(show, allocation)| {
+        show.slot_of(allocation.category).map(|slot| if slot.is_closed { 0 } else { show.slot_span(slot).end })
+    });
+    let ends_ms = ends_ms.min(slot_end_ms.unwrap_or(u64::MAX));
     match show {
         Some(show) if show.is_cancelled() => Err(Obstacle::ShowCancelled),
         Some(show) if show.details.resale_forbidden => Err(Obstacle::ResaleForbidden),

@@ -372,6 +372,8 @@ features! {
     Listings = 12,
     /// Tills and names are indexed by organiser and discounts by category, and answers and imports are counted.
     OrganiserIndexes = 12,
+    /// A standing category is a slot with a time of entry, and a named price is for a set of tickets.
+    TimedEntry = 12,
 }
 
 impl Feature {

@@ -146,6 +146,8 @@ impl Body {
                 prices: prices.iter().map(|price| named_price(price, *currency)).collect(),
                 currency: *currency,
                 days: None,
+                entry: None,
+                closed: None,
                 capacity: *capacity,
             }),
         }
@@ -183,6 +185,12 @@ impl Body {
         }
         if let (Body::Show(body), More::ShowCapacity { capacity, more }) = (&mut *self, more) {
             body.capacity = Some(*capacity);
+            return self.add(more);
+        }
+        if let (Body::Category(body), More::TimedCategory { slot, sets, more }) = (&mut *self, more) {
+            body.entry = slot.map(|slot| super::shows::Entry { after: slot.after, minutes: slot.minutes });
+            body.closed = slot.is_some_and(|slot| slot.is_closed).then_some(true);
+            body.prices.iter_mut().zip(sets).for_each(|(price, set_of)| price.set_of = *set_of);
             return self.add(more);
         }
         match (self, more) {
@@ -363,7 +371,7 @@ pub fn ticket_status(holding: Holding, withdrawn: bool) -> (TicketStatus, Option
 }
 
 pub fn named_price(price: &entities::NamedPrice, currency: Currency) -> NamedPrice {
-    NamedPrice { name: price.name.clone(), price: Price::new(price.price_minor, currency) }
+    NamedPrice { name: price.name.clone(), price: Price::new(price.price_minor, currency), set_of: None }
 }
 
 pub fn order_status(status: entities::OrderStatus) -> OrderStatus {

@@ -49,10 +49,22 @@ pub struct Show {
 }
 
 /// A price other than a category's standard one.
+#[serde_with::skip_serializing_none]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 pub struct NamedPrice {
     pub name: String,
     pub price: Price,
+    /// Present if it is sold only for this many tickets at a time. `price` is that of one.
+    pub set_of: Option<u32>,
+}
+
+/// The time at which the tickets of a category admit.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Entry {
+    /// The minutes from the start of the show, by the venue's clocks.
+    pub after: u32,
+    pub minutes: u32,
 }
 
 /// `category:*`: a category of a show after the change. Locks and sales do not change it.
@@ -74,6 +86,10 @@ pub struct Category {
     pub currency: Currency,
     /// The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on.
     pub days: Option<Vec<u32>>,
+    /// Present if its tickets admit at one time of the day.
+    pub entry: Option<Entry>,
+    /// Present and true if that time sells nothing.
+    pub closed: Option<bool>,
     /// Present for a standing category.
     pub capacity: Option<u32>,
 }

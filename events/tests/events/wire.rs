@@ -136,6 +136,15 @@ fn a_ticket_names_its_show_and_category() {
 }
 
 #[test]
+fn a_category_names_its_slot_and_its_sets() {
+    let slot = Some(holdfast_ledger::entities::Slot { after: 60, minutes: 30, is_closed: true });
+    let more = More::TimedCategory { slot, sets: vec![Some(4)], more: Box::new(More::Nothing) };
+    let category = body(&Event { more, ..category_event(EventType::CategoryUpdated) });
+    assert_eq!((&category["entry"], &category["closed"]), (&json!({"after": 60, "minutes": 30}), &json!(true)));
+    assert_eq!(category["prices"][0]["setOf"], 4);
+}
+
+#[test]
 fn a_category_names_its_days_and_a_show_its_capacity() {
     let more = More::CategoryDays(holdfast_ledger::entities::Days::of([3, 1]).unwrap());
     assert_eq!(body(&Event { more, ..category_event(EventType::CategoryUpdated) })["days"], json!([1, 3]));

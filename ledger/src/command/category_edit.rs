@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{PriceTerms, PricedCategory};
-use crate::entities::{Days, PriceRules, TaxRate};
+use crate::entities::{Days, PriceRules, Slot, TaxRate};
 use crate::identity::normalised;
 use crate::money::Decimal;
 use crate::outcome::{Field, Refusal};
@@ -26,6 +26,11 @@ pub struct CategoryEdit {
     pub per_buyer_max: Option<Option<u32>>,
     #[serde(skip)]
     pub sale_end_offset_ms: Option<Option<i64>>,
+    /// The [`Slot`]'s `after` and `minutes`.
+    #[serde(skip)]
+    pub slot: Option<Option<(u32, u32)>>,
+    #[serde(skip)]
+    pub is_closed: Option<bool>,
 }
 
 /// An edit of the price that has `previous_name`, or else `name`. A new price needs a name and an amount.
@@ -41,6 +46,9 @@ pub struct PriceEdit {
     pub by_name_only: Option<bool>,
     pub limit: Option<Option<u32>>,
     pub code: Option<Option<Secret>>,
+    /// A command carries it in its [`EditFields`](super::EditFields).
+    #[serde(skip)]
+    pub set_of: Option<Option<u32>>,
 }
 
 impl CategoryEdit {
@@ -60,6 +68,12 @@ impl CategoryEdit {
         saved.days = self.days.unwrap_or(saved.days);
         saved.add_on.per_buyer_max = self.per_buyer_max.unwrap_or(saved.add_on.per_buyer_max);
         saved.add_on.sale_end_offset_ms = self.sale_end_offset_ms.unwrap_or(saved.add_on.sale_end_offset_ms);
+        let is_closed = self.is_closed.unwrap_or(saved.slot.is_some_and(|slot| slot.is_closed));
+        let times = self.slot.unwrap_or(saved.slot.map(|slot| (slot.after, slot.minutes)));
+        saved.slot = times.map(|(after, minutes)| Slot { after, minutes, is_closed });
+        if self.is_closed == Some(true) && saved.slot.is_none() {
+            return Err(Refusal::Invalid { field: Field::Closed });
+        }
         Ok(saved)
     }
 }
@@ -87,6 +101,7 @@ impl PriceEdit {
         rules.tagged.follows_start = self.follows_start.unwrap_or(rules.tagged.follows_start);
         rules.tagged.from_follows_start = self.from_follows_start.unwrap_or(rules.tagged.from_follows_start);
         rules.tagged.by_name_only = self.by_name_only.map_or(rules.tagged.by_name_only, |is_set| is_set.then_some(()));
+        rules.tagged.set_of = self.set_of.unwrap_or(rules.tagged.set_of);
         Some(((name, price), PriceTerms { rules, previous_name: self.previous_name.clone() }))
     }
 }

@@ -72,6 +72,11 @@ tagged_fields! {
         /// The new [remarks](crate::entities::Remarks) of a ticket, like the next field.
         5 => note: Option<String>, since Feature::Listings.since();
         6 => face_value_minor: Option<u64>, since Feature::Listings.since();
+        /// The new time of a category's slot, and whether that is closed.
+        20 => slot: Option<(u32, u32)>, since Feature::TimedEntry.since();
+        21 => is_closed: bool, since Feature::TimedEntry.since();
+        /// The new size of the set of each named price of the edit. `None` keeps it.
+        22 => sets: Vec<Option<Option<u32>>>, since Feature::TimedEntry.since();
     }
 }
 
@@ -92,6 +97,10 @@ impl Edit {
                 tagged.days = edit.days.take();
                 tagged.per_buyer_max = edit.per_buyer_max.take();
                 tagged.sale_end_offset_ms = edit.sale_end_offset_ms.take();
+                tagged.slot = edit.slot.take();
+                tagged.is_closed = edit.is_closed.take();
+                let sets = Vec::from_iter(edit.prices.iter_mut().flatten().map(|price| price.set_of.take()));
+                tagged.sets = sets.iter().any(Option::is_some).then_some(sets);
             }
             Edit::Organiser { bank_transfers, .. } => tagged.bank_transfers = bank_transfers.take(),
             Edit::Ticket(edit) => {
@@ -111,6 +120,11 @@ impl Edit {
                 edit.days = tagged.days;
                 edit.per_buyer_max = tagged.per_buyer_max;
                 edit.sale_end_offset_ms = tagged.sale_end_offset_ms;
+                edit.slot = tagged.slot;
+                edit.is_closed = tagged.is_closed;
+                for (price, set_of) in edit.prices.iter_mut().flatten().zip(tagged.sets.iter().flatten()) {
+                    price.set_of = *set_of;
+                }
             }
             Edit::Organiser { bank_transfers, .. } => *bank_transfers = tagged.bank_transfers,
             Edit::Ticket(edit) => {

@@ -1,9 +1,11 @@
 //! A category with its tax rate and the rules of its prices, as an argument of commands.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::{Command, Dates, NewCategory};
-use crate::entities::{AddOnRules, Category, CategoryPrice, Days, PriceFields, PriceRules, Shift, TaxRate};
+use crate::entities::{AddOnRules, Category, CategoryPrice, Days, PriceFields, PriceRules, Shift, Slot, TaxRate};
 use crate::id::{CategoryId, ShowId};
 use crate::money::Currency;
 use crate::storage::tagged::tagged_fields;
@@ -17,6 +19,9 @@ tagged_fields! {
         /// The days on which its tickets admit. Without it, they admit on all.
         2 => days: Days, since Feature::DayTickets.since();
         3 => add_on: AddOnRules, since Feature::AddOnRules.since();
+        6 => slot: Slot, since Feature::TimedEntry.since();
+        /// For a new slot on all dates: the dates that start at another time on the clock, and how many minutes later.
+        7 => later_starts: BTreeMap<ShowId, i16>, since Feature::TimedEntry.since();
     }
 }
 
@@ -37,11 +42,13 @@ pub struct PricedCategory {
     pub code_only: bool,
     /// One for each of `new.prices`.
     pub terms: Vec<PriceTerms>,
-    /// A command carries it in its [`CategoryFields`], like `add_on`.
+    /// A command carries it in its [`CategoryFields`], like the fields below.
     #[serde(skip)]
     pub days: Option<Days>,
     #[serde(skip)]
     pub add_on: AddOnRules,
+    #[serde(skip)]
+    pub slot: Option<Slot>,
 }
 
 impl PricedCategory {
@@ -55,6 +62,7 @@ impl PricedCategory {
             terms,
             days: None,
             add_on: AddOnRules::default(),
+            slot: None,
         }
     }
 
@@ -70,8 +78,8 @@ impl PricedCategory {
             by_name_only: category.by_name_only,
         };
         let terms = category.prices.iter().map(terms).collect();
-        let Category { tax_rate, code_only, days, add_on, .. } = *category;
-        PricedCategory { new, tax_rate, code_only, terms, days, add_on }
+        let Category { tax_rate, code_only, days, add_on, slot, .. } = *category;
+        PricedCategory { new, tax_rate, code_only, terms, days, add_on, slot }
     }
 
     /// Adapts the periods to a show with another `start`. Times that do not follow the start move by `fixed`.
@@ -84,8 +92,12 @@ impl PricedCategory {
 
     /// Returns the category with the tagged fields that a command carries for it and its prices.
     pub(crate) fn with_fields(&self, prices: &[PriceFields], tagged: &CategoryFields) -> PricedCategory {
-        let mut priced =
-            PricedCategory { days: tagged.days, add_on: tagged.add_on.unwrap_or_default(), ..self.clone() };
+        let mut priced = PricedCategory {
+            days: tagged.days,
+            add_on: tagged.add_on.unwrap_or_default(),
+            slot: tagged.slot,
+            ..self.clone()
+        };
         for (at, terms) in priced.terms.iter_mut().enumerate() {
             terms.rules.tagged = prices.get(at).cloned().unwrap_or_default();
         }
@@ -97,8 +109,13 @@ impl PricedCategory {
     pub fn command(mut self, show: ShowId, category: Option<CategoryId>, dates: Dates, version: Version) -> Command {
         let all_dates = dates != Dates::One;
         let overwrites = (dates == Dates::Overwritten && Feature::DateChanges.enabled(version)).then_some(());
-        let tagged =
-            CategoryFields { overwrites, days: self.days.take(), add_on: std::mem::take(&mut self.add_on).if_set() };
+        let tagged = CategoryFields {
+            overwrites,
+            days: self.days.take(),
+            add_on: std::mem::take(&mut self.add_on).if_set(),
+            slot: self.slot.take(),
+            later_starts: None,
+        };
         let prices: Vec<_> = self.terms.iter_mut().map(|terms| std::mem::take(&mut terms.rules.tagged)).collect();
         let has_rules = self.terms.iter().any(|terms| terms.rules != PriceRules::default());
         let (is_plain, priced) = (!has_rules && !self.code_only && self.tax_rate == TaxRate::ZERO, Box::new(self));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{BankTerms, Question, ShowDetails, ShowExtras, TaxRate};
+use crate::entities::{BankTerms, NewClock, Question, ShowDetails, ShowExtras, TaxRate};
 use crate::id::ProductionId;
 use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;
@@ -56,5 +56,7 @@ tagged_fields! {
         7 => capacity: Option<u32>, since Feature::DayTickets.since();
         /// The terms of bank transfers from now on. `None` within: they are not offered.
         8 => bank_transfer: Option<BankTerms>, since Feature::BankTransfers.since();
+        /// With a new start or zone, the venue's clocks, by which slots keep their times.
+        10 => clock: NewClock, since Feature::TimedEntry.since();
     }
 }

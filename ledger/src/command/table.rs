@@ -322,10 +322,10 @@ impl Command {
                     .changes(Target::Checked)
                     .audited_by_reply(Action::MoveShow)
             }
-            PutTaggedCategory { prices, tagged, .. } => match prices.iter().any(|it| it.from_follows_start.is_some()) {
-                true => since_tagged(Feature::StatedTimes, tagged),
-                false => since_tagged(Feature::PriceMeanings, tagged),
-            },
+            PutTaggedCategory { prices, tagged, .. } => {
+                let needs = prices.iter().filter_map(TaggedFields::needs).chain(tagged.needs());
+                Properties::of_version(needs.fold(Feature::PriceMeanings.since(), Version::max))
+            }
             MoveSeats { .. } => since(Feature::Exchanges),
             ExchangeTickets { order, tagged, .. } => {
                 since_tagged(Feature::Exchanges, tagged).changes(Target::Order(*order)).audited(Action::ExchangeTickets)

@@ -23,7 +23,9 @@ pub(crate) fn merged<S: Write>(
 ) -> Result<Option<Command>, Stop> {
     let Command::Edit { edit, tagged } = command else { return Ok(None) };
     let has_remarks = tagged.note.is_some() || tagged.face_value_minor.is_some();
-    if !entry.has(edit.feature()) || (has_remarks && !entry.has(Feature::Listings)) {
+    let has_timed = tagged.slot.is_some() || tagged.is_closed.is_some() || tagged.sets.is_some();
+    let is_too_new = has_remarks && !entry.has(Feature::Listings) || has_timed && !entry.has(Feature::TimedEntry);
+    if !entry.has(edit.feature()) || is_too_new {
         return Ok(None);
     }
     let mut cached = CachedEntities::default();

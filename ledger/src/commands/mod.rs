@@ -415,7 +415,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             shows::change_show::run(entry, caller, (*show, *version), (change, &Default::default()), *all_dates)
         }
         Command::PutCategoryOnDates { show, category, priced } => {
-            shows::put_category_on_dates::run(entry, caller, *show, *category, priced, Dates::All)
+            shows::put_category_on_dates::run(entry, caller, *show, *category, priced, Dates::All, None)
         }
         Command::DeleteShow { show } => shows::delete_show::run(entry, caller, *show),
         Command::DeleteCategory { show, category, all_dates } => {
@@ -455,6 +455,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
                 *category,
                 &priced.with_fields(prices, tagged),
                 dates,
+                tagged.later_starts.as_ref(),
             )
         }
         Command::MoveSeats { show, category, segments, .. } => {

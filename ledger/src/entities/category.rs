@@ -9,6 +9,7 @@ use super::days::Days;
 use super::price::CategoryPrice;
 use super::seat_map::Placement;
 use super::show::Stock;
+use super::slot::Slot;
 use super::tax_rate::TaxRate;
 use crate::id::{CategoryId, PlaceId, ShowId, TicketId, UserId};
 use crate::limits::{PARTY_MAX, RUN_CLASSES};
@@ -54,7 +55,7 @@ pub struct Category {
     pub by_name_only: bool,
     pub kind: CategoryKind,
     /// In a standing category, `free` is the capacity less the locked and sold tickets, and at most what the show's
-    /// capacity leaves.
+    /// capacity leaves. A closed slot has none.
     pub stock: Stock,
     /// The number of parties of 1, 2 … on the waiting list.
     pub waiting: [u32; PARTY_MAX],
@@ -73,7 +74,7 @@ pub struct Category {
     /// The days on which its tickets admit. `None`: all. Since version 11 of the cluster, like the fields below.
     #[serde(skip)]
     pub days: Option<Days>,
-    /// The time of the last change of `days`. Earlier locks that have expired are not sold late.
+    /// The time of the last change of `days`, or of the time of `slot`. Earlier locks that have expired are not sold late.
     #[serde(skip)]
     pub days_changed_ms: Option<u64>,
     /// Present if it shares the capacity of its show.
@@ -82,9 +83,12 @@ pub struct Category {
     /// The number of its locked tickets that wait for a bank transfer.
     #[serde(skip)]
     pub awaiting_transfer: u32,
-    /// Since version 12 of the cluster.
+    /// Since version 12 of the cluster, like the field below.
     #[serde(skip)]
     pub add_on: AddOnRules,
+    /// Present if its tickets admit at one time of the day.
+    #[serde(skip)]
+    pub slot: Option<Slot>,
 }
 
 /// The effects of a show's other categories on one that shares its capacity.
@@ -103,6 +107,10 @@ impl Category {
             CategoryKind::Standing { capacity, .. } => Some(capacity),
             CategoryKind::Seated { .. } => None,
         }
+    }
+
+    pub fn is_closed(&self) -> bool {
+        self.slot.is_some_and(|slot| slot.is_closed)
     }
 
     /// Returns the size of the largest party that the free stock seats together, at most [`PARTY_MAX`].

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::category::Category;
 use crate::folding::folded;
 use crate::limits::TIME_MS_MAX;
-use crate::outcome::Unavailable;
+use crate::outcome::{PriceRefusal, Unavailable};
 use crate::secret::Secret;
 use crate::storage::tagged::tagged_fields;
 use crate::unicode;
@@ -43,6 +43,8 @@ tagged_fields! {
         2 => follows_start: bool, since Feature::PriceMeanings.since();
         /// The same for its beginning. Read it with [`PriceRules::beginning_follows_start`].
         3 => from_follows_start: bool, since Feature::StatedTimes.since();
+        /// It is a concession that is sold only for this many tickets at a time. Its amount is that of one ticket.
+        6 => set_of: u32, since Feature::TimedEntry.since();
     }
 }
 
@@ -147,9 +149,10 @@ impl CategoryPrice {
         self.rules.code.is_some() && self.rules.from_ms.is_some()
     }
 
-    /// Returns whether it is marked as a concession, or has no rule that could end it.
+    /// Returns whether it is a set or marked as a concession, or has no rule that could end it.
     pub(super) fn is_concession(&self) -> bool {
-        self.rules.tagged.by_name_only.is_some() || self.rules == PriceRules::default()
+        let tagged = &self.rules.tagged;
+        tagged.by_name_only.is_some() || tagged.set_of.is_some() || self.rules == PriceRules::default()
     }
 
     /// Returns how many more tickets the limit allows, or `None` if there is no limit.
@@ -200,6 +203,19 @@ impl Category {
             }
             if let Some(price) = price {
                 price.check(names.iter().filter(|other| *other == name).count() as u32, access)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that the price names of all of an order's tickets in the category make whole sets. It comes after
+    /// [`Category::check_prices`], so that a refusal says nothing about a hidden price.
+    pub fn check_sets(&self, names: &[Option<String>]) -> Result<(), PriceRefusal> {
+        for price in &self.prices {
+            let Some(of) = price.rules.tagged.set_of else { continue };
+            let count = names.iter().flatten().filter(|name| **name == price.name).count() as u32;
+            if !count.is_multiple_of(of) {
+                return Err(PriceRefusal::IncompleteSet { of });
             }
         }
         Ok(())

@@ -20,7 +20,8 @@ impl Category {
 
     /// Returns the number of tickets that would be free if the show had no capacity.
     pub fn own_free(&self) -> u32 {
-        self.capacity().map_or(self.stock.free, |capacity| capacity.saturating_sub(self.taken()))
+        let capacity = if self.is_closed() { Some(0) } else { self.capacity() };
+        capacity.map_or(self.stock.free, |capacity| capacity.saturating_sub(self.taken()))
     }
 
     /// Returns the number of tickets that would be free if all locks ended.

@@ -3,10 +3,13 @@
 //! An *organised* show is created by its organiser, and has categories. An *open* show is derived from the details of
 //! loose tickets, and nobody owns it. It has no versions and emits no events.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::order::Order;
 use super::question::Question;
+use super::slot::{ClockChange, Slot};
 use super::tax_rate::TaxRate;
 use crate::id::{CategoryId, Id, OrderId, ProductionId, ShowId, UserId};
 use crate::limits::{MOVE_REFUNDS_DEFAULT_MS, MOVE_REFUNDS_MIN_MS, REMINDER_LEAD_MS, TIME_MS_MAX};
@@ -39,14 +42,15 @@ pub struct ShowDetails {
     pub doors_ms: Option<u64>,
     /// `None`: the sale starts when the show is published.
     pub sale_starts_ms: Option<u64>,
-    /// `None`: the sale ends when the show starts. For an open show, the latest end that any of its tickets has had.
+    /// `None`: the sale ends when the show starts, or with its last slot. For an open show, the latest end that any of
+    /// its tickets has had.
     pub sale_ends_ms: Option<u64>,
     /// May have several lines.
     pub description: String,
     pub refund_rule: String,
     /// Buyers may request a refund until this time. `None`: there is no deadline.
     pub refunds_end_ms: Option<u64>,
-    /// The end of transfers and resale. `None`: they end when the show starts.
+    /// The end of transfers and resale. `None`: they end when the show starts, or with its last slot.
     pub transfers_end_ms: Option<u64>,
     pub resale_forbidden: bool,
     /// The most tickets that one user may have locked or bought. `None`:
@@ -190,6 +194,9 @@ tagged_fields! {
         4 => bank_transfer: super::bank_transfer::BankTerms, since Feature::BankTransfers.since();
         /// The open show into which an operator has merged this open show.
         8 => merged_into: ShowId, since Feature::Listings.since();
+        /// The slot of each category that has one. Never empty, and no command has it.
+        14 => slots: BTreeMap<CategoryId, Slot>, since Feature::TimedEntry.since();
+        15 => clock_change: ClockChange, since Feature::TimedEntry.since();
     }
 }
 
@@ -210,7 +217,7 @@ impl Show {
 
     /// Returns the time from which tickets can be neither transferred nor resold.
     pub fn transfers_end_ms(&self) -> u64 {
-        self.details.transfers_end_ms.unwrap_or(self.details.starts_ms)
+        self.details.transfers_end_ms.or_else(|| self.last_entry_ends_ms()).unwrap_or(self.details.starts_ms)
     }
 
     /// Returns the last move, if the buyer of this order paid without having seen it.
@@ -244,7 +251,7 @@ impl Show {
 
     /// Returns the time from which no new lock is granted.
     pub fn sale_ends_ms(&self) -> u64 {
-        self.details.sale_ends_ms.unwrap_or(self.details.starts_ms)
+        self.details.sale_ends_ms.or_else(|| self.last_entry_ends_ms()).unwrap_or(self.details.starts_ms)
     }
 
     /// Returns the most tickets of an organised show that one user may have locked or bought.

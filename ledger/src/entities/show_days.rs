@@ -54,9 +54,15 @@ impl Show {
         days.is_some_and(|days| days != Days::NONE && days.last() < self.day_number(now_ms))
     }
 
-    /// Returns whether buyers are too late for a category, because its days are over or its own sale has ended.
+    /// Returns whether the days or the slot of a category are over.
+    pub fn is_after(&self, category: &Category, now_ms: u64) -> bool {
+        self.is_after_days(category.days, now_ms) || self.is_after_slot(category.slot, now_ms)
+    }
+
+    /// Returns whether buyers are too late for a category: it is over or closed, or its own sale has ended.
     pub fn has_stopped_selling(&self, category: &Category, now_ms: u64) -> bool {
-        self.is_after_days(category.days, now_ms)
+        self.is_after(category, now_ms)
+            || category.is_closed()
             || category.add_on.sale_ends_ms(self).is_some_and(|ends_ms| ends_ms <= now_ms)
     }
 }
@@ -84,7 +90,7 @@ impl Category {
         }
     }
 
-    /// Returns whether the category has got other days since `then_ms`.
+    /// Returns whether the category has got other days or another time since `then_ms`.
     pub(crate) fn has_other_days_since(&self, then_ms: u64) -> bool {
         self.days_changed_ms.is_some_and(|changed_ms| changed_ms >= then_ms)
     }

@@ -1,7 +1,10 @@
 //! Tickets, and the details of their events.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 
+use super::slot::Slot;
 use super::{Allocation, Change, CodeId, Custody, DaySpan, Days, Offer, Order, PriceId, ResaleOf, StockClass};
 use crate::id::{OrderId, PlaceId, ShowId, UserId};
 use crate::listing::{Listing, TicketDetails};
@@ -74,6 +77,9 @@ pub struct Ticket {
     /// The times of the days that it names. Read from the show, and never stored.
     #[serde(skip)]
     pub day_spans: Vec<DaySpan>,
+    /// The slot of its category, with its times. Read from the show, and never stored.
+    #[serde(skip)]
+    pub slot: Option<(Slot, Range<u64>)>,
     /// The ticket's version at the last correction of its details while a buyer had it. 0 if there was none.
     #[serde(skip)]
     pub details_version: u64,
@@ -160,6 +166,7 @@ impl Ticket {
             timing: Timing::default(),
             lasts_until_ms: None,
             day_spans: Vec::new(),
+            slot: None,
             details_version: 0,
             refunded: None,
             last_changes: Vec::new(),

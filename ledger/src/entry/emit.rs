@@ -172,6 +172,7 @@ pub(crate) fn category_event(
     currency: Currency,
 ) -> Emitted {
     let public = category.prices.iter().filter(|price| price.rules.code.is_none());
+    let sets = Vec::from_iter(public.clone().map(|price| price.rules.tagged.set_of));
     let body = EventBody::Category {
         show: category.show,
         name: category.name.clone(),
@@ -181,5 +182,9 @@ pub(crate) fn category_event(
         capacity: category.capacity(),
     };
     let more = category.days.map_or(More::Nothing, More::CategoryDays);
+    let more = match category.slot.is_some() || sets.iter().any(Option::is_some) {
+        true => More::TimedCategory { slot: category.slot, sets, more: Box::new(more) },
+        false => more,
+    };
     Emitted { event_type, entity: id.0, version: category.version, body, more }
 }

@@ -41,6 +41,7 @@ mod sales_summaries;
 mod shared_capacity;
 mod show_jobs;
 mod shows;
+mod slots;
 mod ticket_line;
 mod trade;
 mod transfers;

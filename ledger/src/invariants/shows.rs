@@ -233,6 +233,7 @@ impl<S: Read> Scan<'_, S> {
             seats += self.check_segment(id, number)?;
         }
         self.check_days(id, show)?;
+        self.check_slots(id, show)?;
         let mut tickets = 0;
         let deleted = self.recount.deleted_categories.remove(&id).unwrap_or_default();
         self.holds(deleted.len() == show.past.categories_deleted as usize, || format!("show {id} lacks {deleted:?}"));

@@ -23,7 +23,7 @@ use crate::version::{Feature, Version};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Availability {
     /// In an open show, free tickets whose sale has ended or whose seller is banned count as withdrawn. In an
-    /// organised show, so do those of categories that sell only by code, or whose days are over. Add-ons are left out.
+    /// organised show, so do those of categories that sell only by code, or that are over. Add-ons are left out.
     pub stock: Stock,
     /// The lowest price of a free ticket: in an organised show, one that needs no code or entitlement. If an open show has
     /// several currencies, the show's own comes first.
@@ -33,10 +33,7 @@ pub struct Availability {
 
 /// Returns whether a category has free tickets that admit, and need no code.
 fn is_for_anybody(show: &Show, category: &Category, now_ms: u64) -> bool {
-    !category.code_only
-        && !show.is_after_days(category.days, now_ms)
-        && !category.is_add_on()
-        && category.stock.free > 0
+    !category.code_only && !show.is_after(category, now_ms) && !category.is_add_on() && category.stock.free > 0
 }
 
 /// Returns the lowest price of a free ticket that costs at least `from_minor`, in the show's own currency.
@@ -65,7 +62,7 @@ pub fn availability_of_categories<S: Read>(
     now_ms: u64,
 ) -> Result<Availability, StoreError> {
     let all = || categories.iter().map(|(_, category)| category);
-    let is_public = |category: &Category| !category.code_only && !show.is_after_days(category.days, now_ms);
+    let is_public = |category: &Category| !category.code_only && !show.is_after(category, now_ms);
     let mut stock = show.stock_of(all(), is_public);
     stock.withdrawn += show.stock_of(all(), |_| true).free.saturating_sub(stock.free);
     let public = all().filter(|category| is_for_anybody(show, category, now_ms));

@@ -187,7 +187,7 @@ impl<'a> StaffRequest<'a> {
         match self.items.first().map(|item| item.stock) {
             Some(IssueStock::Seat(_)) => self.refusal_of_seats(state, now_ms),
             Some(first @ IssueStock::Best(wanted)) if self.items.iter().all(|item| item.stock == first) => {
-                Ok(self.shortage(state, wanted)?.filter(|_| !lock_may_be_due(state, now_ms)))
+                Ok(self.shortage(state, wanted, now_ms)?.filter(|_| !lock_may_be_due(state, now_ms)))
             }
             _ => Ok(None),
         }
@@ -204,7 +204,7 @@ impl<'a> StaffRequest<'a> {
         Ok(is_in_stock.then_some(refusal))
     }
 
-    fn shortage<S: Read>(&self, state: &State<S>, wanted: Option<CategoryId>) -> Foreseen {
+    fn shortage<S: Read>(&self, state: &State<S>, wanted: Option<CategoryId>, now_ms: u64) -> Foreseen {
         let quantity = self.items.len() as u32;
         if let Some(id) = wanted {
             let Some(short) = category(state, id)?.filter(|it| it.largest_order() < quantity) else { return Ok(None) };
@@ -215,7 +215,8 @@ impl<'a> StaffRequest<'a> {
         let all = categories(state, &show)?;
         let all: Vec<_> = all.iter().map(|(id, category)| (*id, category)).collect();
         let Ok(open) = best_available::preferred(&Preference::Best, &all) else { return Ok(None) };
-        let mut open = open.iter().map(|(_, category)| *category).filter(|category| !category.code_only);
+        let is_offered = |category: &&Category| !category.code_only && !show.is_after_slot(category.slot, now_ms);
+        let mut open = open.iter().map(|(_, category)| *category).filter(is_offered);
         let refusal = best_available::shortage(quantity, open.clone());
         Ok(open.all(|category| category.largest_order() < quantity).then_some(refusal))
     }

@@ -2,7 +2,7 @@
 
 use super::pages::{Cursor, Page};
 use super::shows::{SellerFilter, filtered_shows_of_seller};
-use crate::entities::{Admission, Show, Ticket};
+use crate::entities::{Admission, Show, ShowStatus, Ticket};
 use crate::id::{ShowId, TicketId};
 use crate::state::State;
 use crate::storage::store::{Read, StoreError};
@@ -17,11 +17,30 @@ pub fn dates_of_production<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(ShowId, Show)>, StoreError> {
+    dates_between(state, show, (from_ms, None), after, limit)
+}
+
+/// Like [`dates_of_production`], for those that start before `to_ms`.
+pub fn dates_between<S: Read>(
+    state: &State<S>,
+    show: &Show,
+    (from_ms, to_ms): (u64, Option<u64>),
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(ShowId, Show)>, StoreError> {
     let Some((organiser, production)) = show.organiser.zip(show.production()) else {
         return Ok(Page { rows: Vec::new(), next: None });
     };
-    let filter = SellerFilter { from_ms, production: Some(production), ..SellerFilter::default() };
+    let filter = SellerFilter { from_ms, to_ms, production: Some(production), ..SellerFilter::default() };
     filtered_shows_of_seller(state, organiser, &filter, after, limit)
+}
+
+/// Returns the show whose picture a date with slots has, unless it has its own: the first of its production. Buyers
+/// cannot see that of a draft.
+pub fn picture_lender<S: Read>(state: &State<S>, show: &Show) -> Result<Option<(ShowId, Show)>, StoreError> {
+    let Some(id) = show.production().filter(|_| show.is_timed()).map(|it| ShowId(it.0)) else { return Ok(None) };
+    let is_visible = |first: &Show| first.status != ShowStatus::Draft || show.status == ShowStatus::Draft;
+    Ok(super::shows::show(state, id)?.filter(is_visible).map(|first| (id, first)))
 }
 
 /// Returns the admission that makes a scan at `now_ms` a second entry: in a show of several days, only one of that day.

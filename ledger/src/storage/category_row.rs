@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::codec::{self, CodecError};
 use super::forms::Versioned;
 use super::tagged::{read_row, tagged_fields, write_row};
-use crate::entities::{AddOnRules, Category, Days, PriceFields, PriceId, PriceRules, Share, TaxRate};
+use crate::entities::{AddOnRules, Category, Days, PriceFields, PriceId, PriceRules, Share, Slot, TaxRate};
 use crate::id::PlaceId;
 use crate::version::{Feature, Version};
 
@@ -23,6 +23,7 @@ tagged_fields! {
         5 => share: Share, since Feature::DayTickets.since();
         6 => awaiting_transfer: u32, since Feature::BankTransfers.since();
         7 => add_on: AddOnRules, since Feature::AddOnRules.since();
+        10 => slot: Slot, since Feature::TimedEntry.since();
     }
 }
 
@@ -37,6 +38,7 @@ impl Versioned for Category {
             share: self.share,
             awaiting_transfer: Some(self.awaiting_transfer).filter(|tickets| *tickets > 0),
             add_on: self.add_on.if_set(),
+            slot: self.slot,
         };
         write_row(bytes, &fields, |bytes| self.write_positional(version, bytes));
     }
@@ -54,6 +56,7 @@ impl Versioned for Category {
             share,
             awaiting_transfer: fields.awaiting_transfer.unwrap_or_default(),
             add_on: fields.add_on.unwrap_or_default(),
+            slot: fields.slot,
             ..category
         })
     }

@@ -8,13 +8,14 @@
 //! - Since version 9, a seat that is both old and new stays as it is, a kept seat stays kept back, and the old tickets
 //!   leave the buyer's request for a refund.
 //! - Since version 11, the old tickets make room in a shared capacity, and an add-on is exchanged only for an add-on.
-//! - Since version 12, add-ons go along with tickets. `exchanged_add_ons.rs` has those rules.
+//! - Since version 12, add-ons go along with tickets. `exchanged_add_ons.rs` has those rules, and
+//!   `exchanged_sets.rs` those of sets.
 //!
 //! Stories: "tickets are exchanged", "an exchange is rejected with its reason", "an exchange ends what
 //! belonged to the old tickets".
 
-use super::exchanged_add_ons;
 use super::issue_tickets::{check_open, check_seat, has_room};
+use super::{exchanged_add_ons, exchanged_sets};
 use crate::best_available::shortage;
 use crate::command::{Exchange, ExchangeFields, ExchangeStock};
 use crate::commands::refunds::refund_lines::check_tickets;
@@ -40,6 +41,7 @@ pub(crate) fn run<S: Write>(
     check_count(&order, exchange.tickets.len())?;
     check_old(entry, show, (id, &order), &exchange.tickets)?;
     check_date(entry, show, exchange.to)?;
+    exchanged_sets::check(entry, show, (id, &order), exchange)?;
     let (exchange, add_ons) = exchanged_add_ons::split(entry, show, (id, &order), exchange, tagged)?;
     check_count(&order, exchange.tickets.len() + add_ons.len())?;
     check_old(entry, show, (id, &order), &add_ons)?;

@@ -219,7 +219,7 @@ fn best_category<S: Write>(
     let cached = |id: &CategoryId| Some((*id, entry.cached.categories.peek(*id.as_bytes())?));
     let all: Vec<_> = show.categories.iter().filter_map(cached).collect();
     let mut open = preferred(&Preference::Best, &all)?;
-    open.retain(|(_, category)| !category.code_only);
+    open.retain(|(_, category)| !category.code_only && !show.is_after_slot(category.slot, entry.now_ms()));
     let found = open
         .iter()
         .find(|(id, category)| has_room_before_waiting(category, quantity, ahead.contains(id)))
@@ -293,6 +293,7 @@ fn checked_prices<S: Write>(
         }
     }
     entry.check_prices(id, &names, PriceAccess::Staff { now_ms: entry.now_ms() }, None)?;
+    entry.check_sets(id, &names)?;
     Ok(names)
 }
 

@@ -5,6 +5,7 @@ pub(super) mod correct_buyer_email;
 pub(super) mod correct_receipts;
 pub(super) mod exchange_tickets;
 mod exchanged_add_ons;
+mod exchanged_sets;
 pub(super) mod extend_hold;
 pub(super) mod import_orders;
 pub(super) mod issue_tickets;

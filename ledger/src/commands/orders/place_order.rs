@@ -101,6 +101,7 @@ pub(super) fn choose<S: Write>(
     }
     let access = PriceAccess::Buyer { now_ms: entry.now_ms(), code };
     names.iter().try_for_each(|(category, names)| entry.check_prices(*category, names, access, None))?;
+    names.iter().try_for_each(|(category, names)| entry.check_sets(*category, names))?;
     Ok((picks, quotes))
 }
 

@@ -107,10 +107,11 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
     Ok(entry.limits_allow(order, &tickets)? && shows_allow(entry, order, &tickets)?)
 }
 
-/// Returns whether a ticket's event has ended, and its sale too, or the last day that it names.
+/// Returns whether a ticket's event has ended, and its sale too, or its slot, or the last day that it names.
 pub(crate) fn is_over<S: Write>(entry: &mut Entry<S>, ticket: &Ticket) -> Result<bool, StoreError> {
     let now_ms = entry.now_ms();
-    if ticket.day_spans.last().and_then(|day| day.ends_ms).is_some_and(|ends_ms| ends_ms <= now_ms) {
+    let slot_end_ms = ticket.slot.as_ref().map(|(_, span)| span.end);
+    if slot_end_ms.or(ticket.day_spans.last().and_then(|day| day.ends_ms)).is_some_and(|ends_ms| ends_ms <= now_ms) {
         return Ok(true);
     }
     let stated_ms = match ticket.show {

@@ -9,7 +9,7 @@
 use crate::command::{PriceTerms, PricedCategory};
 use crate::entities::{Category, CategoryPrice, PriceId, TaxRate};
 use crate::identity::normalised;
-use crate::limits::{CAPACITY_MAX, PRICE_CODE_CHARS_MAX, TIME_MS_MAX};
+use crate::limits::{CAPACITY_MAX, PRICE_CODE_CHARS_MAX, SET_SIZES, TIME_MS_MAX};
 use crate::outcome::{Field, PriceRefusal, Refusal};
 use crate::unicode;
 use crate::validate::is_name;
@@ -33,6 +33,7 @@ pub(super) fn with_rules(
         (None, None) => (TaxRate::ZERO, false),
     };
     new.days = priced.map_or(old.and_then(|old| old.days), |priced| priced.days);
+    new.slot = priced.map_or(old.and_then(|old| old.slot), |priced| priced.slot);
     let add_on = priced.map(|priced| priced.add_on).or(old.map(|old| old.add_on));
     new.add_on = add_on.filter(|_| new.is_add_on()).unwrap_or_default();
     if new.add_on.per_buyer_max.is_some_and(|max| !(1..=CAPACITY_MAX).contains(&max)) {
@@ -91,6 +92,9 @@ fn check_rules(at: u32, price: &CategoryPrice) -> Result<(), PriceRefusal> {
     }
     if rules.code.as_deref().is_some_and(|code| !is_name(code, PRICE_CODE_CHARS_MAX)) {
         return Err(PriceRefusal::InvalidCode { at });
+    }
+    if rules.tagged.set_of.is_some_and(|of| !SET_SIZES.contains(&of)) {
+        return Err(PriceRefusal::InvalidSet { at });
     }
     if rules.limit.is_some_and(|limit| limit < price.taken) {
         return Err(PriceRefusal::LimitTooLow { at, taken: price.taken });

@@ -17,6 +17,7 @@
 //! - Since version 11, it can set the capacity that standing categories share. `days.rs` has the rules.
 //! - Since version 11, it can set the terms of bank transfers. Orders that await one keep their deadlines.
 //! - Since version 12, the job of a move shortens those deadlines that are after the new start.
+//! - Since version 12, slots keep their times or follow the start. `slots.rs` has the rules.
 //! - `other_dates.rs` has what the other dates get.
 //!
 //! Stories: "a new name is a correction", "a new city is a move", "all coming dates change or none",
@@ -28,6 +29,7 @@ use super::days;
 use super::other_dates::{OtherDate, copied_details};
 use super::publish_show::check_unique;
 use super::put_category::{self, CategoryPut};
+use super::slots;
 use crate::command::{ChangeFields, DateDetails, ShowChange};
 use crate::entities::{AuditAction, JobKind, Move, Question, Shift, Show, ShowDetails, ShowStatus, TaxRate};
 use crate::entry::questions::lists::changed_questions;
@@ -55,6 +57,7 @@ struct Checked {
     /// What the show stores, with the hidden ones.
     questions: Option<Vec<Question>>,
     days: days::Renumbered,
+    retimed: slots::Retimed,
     /// The deadline for refunds, if the change is a move.
     refunds_end_ms: Option<u64>,
 }
@@ -149,6 +152,7 @@ fn check<S: Write>(
     check_show(details)?;
     check_extras(&date.extras, starts_ms)?;
     let days = days::check_show(entry, (id, show), &date, tagged.capacity.flatten())?;
+    let retimed = slots::check_show(entry, show, &date, tagged.clock)?;
     let bank_terms = tagged.bank_transfer.flatten().filter(|terms| Some(*terms) != show.bank_terms());
     entry.check_bank_terms(show.organiser.unwrap_or_default(), bank_terms)?;
     let has_other_name = is_published && normalised(&was.name) != normalised(&details.name);
@@ -156,7 +160,8 @@ fn check<S: Write>(
     let is_elsewhere = identity::is_move(show, details, &date.extras.address, entry.state.meta.version);
     let keeps_start = starts_ms / identity::MINUTE_MS == was.starts_ms / identity::MINUTE_MS;
     let is_corrected = is_elsewhere && keeps_start && tagged.is_correction.is_some();
-    let is_move = is_elsewhere && !is_corrected || has_other_name && change.is_other_event;
+    let is_unnoticed = retimed.keeps_tickets && change.terms.is_none();
+    let is_move = is_elsewhere && !is_corrected && !is_unnoticed || has_other_name && change.is_other_event;
     match &change.terms {
         Some(_) if !is_move => return Err(Refusal::Invalid { field: Field::Move }.into()),
         Some(terms) => check_message(&terms.message)?,
@@ -176,7 +181,7 @@ fn check<S: Write>(
         let end_ms = show.move_refunds_end_ms(starts_ms, wanted_ms, now_ms);
         refunds_end_ms = Some(end_ms.ok_or(Refusal::Invalid { field: Field::RefundsUntil })?);
     }
-    Ok(Checked { id, is_published, date, is_renamed, is_corrected, tagged, questions, days, refunds_end_ms })
+    Ok(Checked { id, is_published, date, is_renamed, is_corrected, tagged, questions, days, retimed, refunds_end_ms })
 }
 
 /// Checks that a date does not become the same show as one that changes with it.
@@ -208,6 +213,7 @@ fn adapt_categories<S: Write>(entry: &mut Entry<S>, checked: &Checked) -> Result
         if let Some(days) = checked.days.get(id) {
             (new.days, new.days_changed_ms) = (Some(*days), Some(now_ms));
         }
+        new.slot = checked.retimed.slots.get(id).copied().or(new.slot);
         new.tax_rate = tagged.tax_rate.filter(|_| old.tax_rate == show.tax_rate()).unwrap_or(old.tax_rate);
         for price in &mut new.prices {
             let follows = price.rules.follows_start(start.from_ms);
@@ -218,7 +224,7 @@ fn adapt_categories<S: Write>(entry: &mut Entry<S>, checked: &Checked) -> Result
             }
         }
         if new != *old {
-            put_category::write(entry, CategoryPut::Change(*id, new))?;
+            put_category::write_row(entry, CategoryPut::Change(*id, new))?;
         }
     }
     Ok(())
@@ -240,6 +246,11 @@ fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, mess
         (show.details, show.extras, show.stored_production) = (details, extras, production.or(show.stored_production));
         show.tagged.tax_rate = checked.tagged.tax_rate.or(show.tagged.tax_rate).filter(|rate| *rate != TaxRate::ZERO);
         show.tagged.questions = checked.questions;
+        show.tagged.clock_change = checked.tagged.clock.map_or(show.tagged.clock_change, |clock| clock.change);
+        checked.retimed.slots.iter().for_each(|(category, slot)| show.set_slot(*category, Some(*slot)));
+        if checked.is_published && checked.retimed.keeps_tickets && job.is_none() {
+            show.reschedule_reminder(now_ms);
+        }
         show.tagged.capacity = checked.tagged.capacity.unwrap_or(show.tagged.capacity);
         show.tagged.bank_transfer = checked.tagged.bank_transfer.unwrap_or(show.tagged.bank_transfer);
         if is_renamed && !show.past.names.contains(&name) {

@@ -60,5 +60,6 @@ fn delete<S: Write>(entry: &mut Entry<S>, id: CategoryId) -> Result<(), StoreErr
     show.categories.retain(|other| *other != id);
     show.past.categories_deleted += 1;
     let deleted = category_event(EventType::CategoryDeleted, id, &category, show.currency);
-    entry.emit(deleted)
+    entry.emit(deleted)?;
+    entry.follow_slot(category.show, id, None)
 }

@@ -24,3 +24,4 @@ pub(super) mod resume_sale;
 pub(super) mod revise_show;
 pub(super) mod set_organiser;
 pub(super) mod set_show_policy;
+mod slots;

@@ -11,7 +11,7 @@
 //! all dates", "a fixed time is the same on all dates".
 
 use crate::command::{DateDetails, PricedCategory};
-use crate::entities::{AddOnRules, Category, CategoryPrice, PriceRules, Shift, Show, ShowDetails, ShowExtras};
+use crate::entities::{AddOnRules, Category, CategoryPrice, PriceRules, Shift, Show, ShowDetails, ShowExtras, Slot};
 use crate::identity::normalised;
 use crate::limits::TICKETS_PER_BUYER_DEFAULT;
 use crate::show_times::NEVER_BEFORE_MS;
@@ -99,12 +99,18 @@ impl<'a> OtherDate<'a> {
         }
     }
 
-    /// Returns the date's copy of a new category.
-    pub fn new_category(&self, priced: &PricedCategory) -> PricedCategory {
+    /// Returns the date's copy of a new category, or `None` if the date, which starts `later_minutes` on the clock, lacks
+    /// the time of its slot.
+    pub fn new_category(&mut self, priced: &PricedCategory, later_minutes: i16) -> Option<PricedCategory> {
+        let slot = priced.slot.and_then(|slot| slot.with_later_start(later_minutes.into()));
+        if slot.is_some() != priced.slot.is_some() {
+            self.has_kept = true;
+            return None;
+        }
         let tax_rate = if priced.tax_rate == self.source.tax_rate() { self.own.tax_rate() } else { priced.tax_rate };
-        let mut copy = PricedCategory { tax_rate, ..priced.clone() };
+        let mut copy = PricedCategory { tax_rate, slot, ..priced.clone() };
         copy.terms.iter_mut().for_each(|terms| terms.rules = self.adapted(&terms.rules));
-        copy
+        Some(copy)
     }
 
     /// Returns the date's `own` category, with the change from `was` to `new`.
@@ -135,6 +141,10 @@ impl<'a> OtherDate<'a> {
                 &kept.sale_end_offset_ms,
             ),
         };
+        let times = [was, new, own].map(|category| category.slot.map(|slot| (slot.after, slot.minutes)));
+        let is_closed = self.value(&was.is_closed(), &new.is_closed(), &own.is_closed());
+        let slot =
+            self.value(&times[0], &times[1], &times[2]).map(|(after, minutes)| Slot { after, minutes, is_closed });
         let merged = Category {
             name: self.value(&was.name, &new.name, &own.name),
             price_minor: self.value(&was.price_minor, &new.price_minor, &own.price_minor),
@@ -144,6 +154,7 @@ impl<'a> OtherDate<'a> {
             code_only: self.value(&was.code_only, &new.code_only, &own.code_only),
             days: self.value(&was.days, &new.days, &own.days),
             add_on,
+            slot,
             ..own.clone()
         };
         let mut priced = PricedCategory::copy_of(&merged, self.own.currency);
@@ -174,6 +185,7 @@ impl<'a> OtherDate<'a> {
         rules.code = self.value(&was.code, &new.code, &own.code);
         rules.tagged.by_name_only =
             self.value(&was.tagged.by_name_only, &new.tagged.by_name_only, &own.tagged.by_name_only);
+        rules.tagged.set_of = self.value(&was.tagged.set_of, &new.tagged.set_of, &own.tagged.set_of);
         rules
     }
 }

@@ -1,5 +1,6 @@
 //! `PutCategory`, `PutPricedCategory` and `PutTaggedCategory`: create or change a category of a show. By its organiser.
-//! Since version 6 of the cluster. `category_prices.rs` has what version 7 adds, and `days.rs` version 11.
+//! Since version 6 of the cluster. `category_prices.rs` has what version 7 adds, `days.rs` version 11, and `slots.rs`
+//! version 12.
 //!
 //! - A ticket takes its category's price when it is locked, so a new price is one write and changes no live lock.
 //! - A category stays seated or standing. A capacity cannot be set below the locked and sold tickets.
@@ -9,7 +10,7 @@
 
 use super::category_prices::{check_not_renamed, with_rules};
 use super::create_show::own_show;
-use super::days;
+use super::{days, slots};
 use crate::command::{NewCategory, PricedCategory};
 use crate::entities::{Category, CategoryKind, CategoryPrice, PriceId, PriceRules, Stock, TaxRate};
 use crate::entry::{Caller, Decided, Entry, Stop};
@@ -68,7 +69,9 @@ pub(crate) fn check<S: Write>(
         if show.categories.len() >= CATEGORIES_PER_SHOW_MAX {
             return Err(Refusal::TooMany { what: Bound::Categories, max: CATEGORIES_PER_SHOW_MAX as u32 }.into());
         }
-        let new = with_rules(new, None, priced)?;
+        let mut new = with_rules(new, None, priced)?;
+        new.stock.free = new.own_free();
+        slots::check_category(&show, &new)?;
         days::check_category(entry, &show, None, &new)?;
         return Ok(CategoryPut::Create(new));
     };
@@ -76,7 +79,8 @@ pub(crate) fn check<S: Write>(
     let new = with_rules(new, Some(old), priced)?;
     let is_same = (&old.name, old.price_minor, &old.prices, old.by_name_only, old.capacity())
         == (&new.name, new.price_minor, &new.prices, new.by_name_only, new.capacity())
-        && (old.tax_rate, old.code_only, old.days, old.add_on) == (new.tax_rate, new.code_only, new.days, new.add_on);
+        && (old.tax_rate, old.code_only, old.days, old.add_on) == (new.tax_rate, new.code_only, new.days, new.add_on)
+        && old.slot == new.slot;
     match namesake {
         _ if is_same => Ok(CategoryPut::Same { id: category, version: old.version }),
         Some(category) => Err(Refusal::CategoryExists { category }.into()),
@@ -85,6 +89,7 @@ pub(crate) fn check<S: Write>(
             if new.capacity() > old.capacity() {
                 entry.check_show_may_sell(&show)?;
             }
+            slots::check_category(&show, &new)?;
             days::check_category(entry, &show, Some(category), &new)?;
             if entry.has(Feature::RenamedPrices) {
                 check_not_renamed(&old, &new).map_err(Refusal::Price)?;
@@ -95,8 +100,19 @@ pub(crate) fn check<S: Write>(
 }
 
 pub(crate) fn write<S: Write>(entry: &mut Entry<S>, put: CategoryPut) -> Decided {
+    let changed = match &put {
+        CategoryPut::Same { .. } => None,
+        CategoryPut::Create(row) | CategoryPut::Change(_, row) => Some((row.show, row.slot)),
+    };
+    let (category, version) = write_row(entry, put)?;
+    changed.map_or(Ok(()), |(show, slot)| entry.follow_slot(show, category, slot))?;
+    Ok(Reply::Category { category, version })
+}
+
+/// Writes a category, and returns its id and its version. The caller gives its show the slot.
+pub(super) fn write_row<S: Write>(entry: &mut Entry<S>, put: CategoryPut) -> Result<(CategoryId, u64), Stop> {
     let (category, row) = match put {
-        CategoryPut::Same { id, version } => return Ok(Reply::Category { category: id, version }),
+        CategoryPut::Same { id, version } => return Ok((id, version)),
         CategoryPut::Create(row) => (CategoryId(entry.mint()), row),
         CategoryPut::Change(id, row) => {
             let old_name = entry.category_required(id)?.name.clone();
@@ -107,12 +123,14 @@ pub(crate) fn write<S: Write>(entry: &mut Entry<S>, put: CategoryPut) -> Decided
     };
     let version = row.version;
     entry.put_category(category, row)?;
-    Ok(Reply::Category { category, version })
+    Ok((category, version))
 }
 
 /// Returns a category with the new values, and the old version and counters.
 fn changed(old: &Category, new: Category, now_ms: u64) -> Result<Category, Stop> {
-    if new.days != old.days {
+    let admits = |category: &Category| (category.days, category.slot.map(|slot| (slot.after, slot.minutes)));
+    let admits_alike = admits(&new) == admits(old);
+    if !admits_alike {
         check_unused(old)?;
     }
     let (mut kind, mut stock) = (old.kind.clone(), old.stock);
@@ -121,6 +139,9 @@ fn changed(old: &Category, new: Category, now_ms: u64) -> Result<Category, Stop>
         (CategoryKind::Standing { capacity, .. }, Some(wanted)) => {
             let taken = stock.locked + stock.sold;
             stock.free = wanted.checked_sub(taken).ok_or(Refusal::CapacityTooLow { taken })?;
+            if new.is_closed() {
+                stock.free = 0;
+            }
             *capacity = wanted;
         }
         _ => return Err(Refusal::Invalid { field: Field::Capacity }.into()),
@@ -132,7 +153,7 @@ fn changed(old: &Category, new: Category, now_ms: u64) -> Result<Category, Stop>
         waiting: old.waiting,
         awaiting_transfer: old.awaiting_transfer,
         told_of_resale: old.told_of_resale.clone(),
-        days_changed_ms: if new.days == old.days { old.days_changed_ms } else { Some(now_ms) },
+        days_changed_ms: if admits_alike { old.days_changed_ms } else { Some(now_ms) },
         ..new
     })
 }
@@ -193,5 +214,6 @@ fn checked(show: ShowId, currency: Currency, new: &NewCategory) -> Result<Catego
         awaiting_transfer: 0,
         share: None,
         add_on: Default::default(),
+        slot: None,
     })
 }

@@ -5,8 +5,11 @@
 //!   one gets a new category only if the named show does.
 //! - `other_dates.rs` has what they get. At version 7, and for a change that `overwrites`, that is the whole category,
 //!   but the capacity only if it changes.
+//! - A new slot has the same time on the clock on all dates. A date that starts after it does not get it.
 //!
 //! Story: "all coming dates change or none".
+
+use std::collections::BTreeMap;
 
 use super::create_show::own_show;
 use super::other_dates::OtherDate;
@@ -27,6 +30,7 @@ pub(crate) fn run<S: Write>(
     id: Option<CategoryId>,
     priced: &PricedCategory,
     dates: Dates,
+    later_starts: Option<&BTreeMap<ShowId, i16>>,
 ) -> Decided {
     let show = own_show(entry, caller, show_id)?;
     let own = check(entry, caller, show_id, id, &priced.new, Some(priced))?;
@@ -48,7 +52,9 @@ pub(crate) fn run<S: Write>(
                 copy.new.capacity = theirs.filter(|_| keeps_capacity).map_or(copy.new.capacity, |it| it.capacity());
                 Some(copy)
             }
-            (None, _, None) => Some(target.new_category(priced)),
+            (None, _, None) => {
+                target.new_category(priced, later_starts.and_then(|all| all.get(&other_id).copied()).unwrap_or(0))
+            }
             (Some(old), CategoryPut::Change(_, new), Some(theirs)) => Some(target.category(old, new, &theirs)),
             (_, own, Some(_)) => {
                 target.has_kept = matches!(own, CategoryPut::Create(_));

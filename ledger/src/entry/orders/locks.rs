@@ -75,11 +75,14 @@ impl<S: Write> Entry<'_, S> {
         if organiser == user { Err(Refusal::OwnShow.into()) } else { Ok(()) }
     }
 
-    /// Checks that neither the days of a category nor its own sale are over.
+    /// Checks that a category is neither over nor closed, and that its own sale has not ended.
     pub fn check_days_ahead(&mut self, id: CategoryId) -> Result<(), Stop> {
         let now_ms = self.now_ms();
         let category = self.cached.categories.required(self.state, *id.as_bytes())?;
         let (show, category) = (category.show, category.clone());
+        if category.is_closed() {
+            return Err(Refusal::SlotClosed.into());
+        }
         if self.show_required(show)?.has_stopped_selling(&category, now_ms) {
             return Err(Refusal::NotOnSale { show, reason: Closed::Ended }.into());
         }

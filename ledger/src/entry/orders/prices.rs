@@ -51,6 +51,12 @@ impl<S: Write> Entry<'_, S> {
         }
     }
 
+    /// Checks that the prices of all of an order's tickets in one category make whole sets.
+    pub fn check_sets(&mut self, id: CategoryId, names: &[Option<String>]) -> Result<(), Stop> {
+        let category = self.cached.categories.required(self.state, *id.as_bytes())?;
+        Ok(category.check_sets(names).map_err(Refusal::Price)?)
+    }
+
     /// Returns the name of the price of an order's next ticket in a category: the one that it has `named`, or else the
     /// current one. `earlier` has the names of the order's other tickets in the category.
     pub fn price_name(

@@ -12,6 +12,7 @@ pub(crate) mod section_words;
 mod shared_capacity;
 pub(crate) mod show_jobs;
 mod show_reminders;
+mod slots;
 pub(crate) mod stock;
 pub(crate) mod venue_map;
 pub(crate) mod waiting_lists;
@@ -276,10 +277,11 @@ pub(crate) fn describe(ticket: &mut Ticket, show: &Show) {
     ticket.details.event_name = Some(show.details.name.clone());
     ticket.details.venue = Some(show.details.venue.clone());
     ticket.details.starts_ms = Some(show.details.starts_ms);
-    ticket.details.sale_ends_ms = show.details.sale_ends_ms;
+    ticket.details.sale_ends_ms = show.details.sale_ends_ms.or_else(|| show.last_entry_ends_ms());
     ticket.lasts_until_ms = Some(show.lasts_until_ms()).filter(|until_ms| *until_ms > show.details.starts_ms);
     ticket.timing.zone.clone_from(&show.details.zone);
     ticket.day_spans = ticket.tagged.days.map_or(Vec::new(), |days| show.day_spans(days));
+    ticket.slot = ticket.allocation.and_then(|it| show.slot_of(it.category)).map(|slot| (slot, show.slot_span(slot)));
 }
 
 /// Returns the title of a category's tickets: `Winter Gala, Stalls (Reduced)`.

@@ -1,6 +1,6 @@
 //! The counters and indexes of a show that follow from its tickets. Only `changes/` and the migration call this.
 
-use crate::entities::{Allocation, CategoryKind, CodeId, Holding, PriceId, Show, Stock, StockClass, Ticket};
+use crate::entities::{Allocation, CodeId, Holding, PriceId, Show, Stock, StockClass, Ticket};
 use crate::entry::Entry;
 use crate::entry::shows::index_keys;
 use crate::id::{ID_BYTES, Id, ShowId, TicketId};
@@ -151,14 +151,13 @@ impl<S: Write> Entry<'_, S> {
         step: Step,
     ) -> Result<(), StoreError> {
         let category = self.category_counters(allocation.category)?;
-        let CategoryKind::Standing { capacity, .. } = category.kind else {
+        if category.capacity().is_none() {
             step.count(category.stock.of(key.class));
             return Ok(());
-        };
+        }
         if key.class != StockClass::Free {
-            let stock = &mut category.stock;
-            step.count(stock.of(key.class));
-            stock.free = capacity.saturating_sub(stock.locked + stock.sold);
+            step.count(category.stock.of(key.class));
+            category.stock.free = category.own_free();
         }
         Ok(())
     }

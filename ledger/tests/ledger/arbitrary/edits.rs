@@ -4,7 +4,9 @@ use holdfast_ledger::command::{
     BankAccountEdit, BrandingEdit, CategoryEdit, Command, Dates, DetailsEdit, Edit, PriceEdit, ProfileEdit, RoomEdit,
     TicketEdit, TimingEdit, WebhookEdit,
 };
-use holdfast_ledger::entities::{Days, Language, RoomMode, RoomSecrets, Sellers, TaxRate, TicketFields};
+use holdfast_ledger::entities::{
+    ClockChange, Days, Language, NewClock, RoomMode, RoomSecrets, Sellers, Slot, TaxRate, TicketFields,
+};
 use holdfast_ledger::id::{CategoryId, Id, ShowId};
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -26,6 +28,23 @@ fn field<T: std::fmt::Debug + Clone + 'static>(of: impl Strategy<Value = T> + 's
     prop::option::weighted(0.3, of).boxed()
 }
 
+fn minutes() -> impl Strategy<Value = u32> {
+    prop_oneof![4 => 0..800u32, 1 => any::<u32>()]
+}
+
+pub fn slot() -> BoxedStrategy<Option<Slot>> {
+    field((minutes(), minutes(), any::<bool>()).prop_map(|(after, minutes, is_closed)| Slot {
+        after,
+        minutes,
+        is_closed,
+    }))
+}
+
+pub fn clock() -> BoxedStrategy<Option<NewClock>> {
+    let change = (number(), any::<i16>()).prop_map(|(at_ms, forward_minutes)| ClockChange { at_ms, forward_minutes });
+    field((any::<[i16; 2]>(), maybe(change)).prop_map(|(offsets_minutes, change)| NewClock { offsets_minutes, change }))
+}
+
 fn show() -> impl Strategy<Value = ShowId> {
     prop_oneof![4 => Just(Id::mint(0, SHOW_INDEX, 0)), 1 => id()].prop_map(ShowId)
 }
@@ -34,23 +53,30 @@ fn price() -> BoxedStrategy<PriceEdit> {
     let any_name = || prop_oneof![Just("Free".to_string()), name()];
     let names = (maybe(any_name()), field(any_name()), maybe(decimal()));
     let period = (field(maybe(number())), field(maybe(number())), field(any::<Option<bool>>()));
-    let rules = (field(any::<bool>()), field(maybe(small())), field(maybe(secret(name()))));
+    let rules = (field(any::<bool>()), field(maybe(small())), field(maybe(secret(name()))), field(maybe(0..12u32)));
     (names, period, rules)
-        .prop_map(|((name, previous_name, price), (from_ms, until_ms, follows_start), (by_name_only, limit, code))| {
-            let from_follows_start = follows_start;
-            PriceEdit {
-                name,
-                previous_name,
-                price,
-                from_ms,
-                until_ms,
-                follows_start,
-                from_follows_start,
-                by_name_only,
-                limit,
-                code,
-            }
-        })
+        .prop_map(
+            |(
+                (name, previous_name, price),
+                (from_ms, until_ms, follows_start),
+                (by_name_only, limit, code, set_of),
+            )| {
+                let from_follows_start = follows_start;
+                PriceEdit {
+                    name,
+                    previous_name,
+                    price,
+                    from_ms,
+                    until_ms,
+                    follows_start,
+                    from_follows_start,
+                    by_name_only,
+                    limit,
+                    code,
+                    set_of,
+                }
+            },
+        )
         .boxed()
 }
 
@@ -59,7 +85,8 @@ pub fn of_categories() -> BoxedStrategy<Command> {
     let category = prop_oneof![4 => (1..3u64).prop_map(|entry| Id::mint(0, SHOW_INDEX + entry, 0)), 1 => id()];
     let dates = prop::sample::select(vec![Dates::One, Dates::All, Dates::Overwritten]);
     let values = (field(name()), field(decimal()), field(maybe(small())), field(small().prop_map(TaxRate)));
-    let rules = (field(maybe(small())), field(maybe(any::<i64>())));
+    let rules =
+        (field(maybe(small())), field(maybe(any::<i64>())), field(maybe((minutes(), minutes()))), field(any::<bool>()));
     let edit =
         (values, field(any::<bool>()), field(any::<bool>()), field(vec(price(), 0..3)), field(maybe(days())), rules)
             .prop_map(|((name, price, capacity, tax_rate), by_name_only, code_only, prices, days, rules)| {
@@ -74,6 +101,8 @@ pub fn of_categories() -> BoxedStrategy<Command> {
                     days,
                     per_buyer_max: rules.0,
                     sale_end_offset_ms: rules.1,
+                    slot: rules.2,
+                    is_closed: rules.3,
                 }
             });
     (show(), category.prop_map(CategoryId), field(number()), dates, edit)

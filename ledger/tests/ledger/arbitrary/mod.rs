@@ -554,6 +554,7 @@ fn priced_category() -> BoxedStrategy<Box<PricedCategory>> {
                 terms,
                 days: None,
                 add_on: Default::default(),
+                slot: None,
             })
         })
         .boxed()
@@ -654,21 +655,38 @@ fn about_productions() -> BoxedStrategy<Command> {
         .boxed();
     let (rate, flag) = (|| maybe((0..120_000u32).prop_map(TaxRate)), || maybe(Just(())));
     let times = maybe(proptest::collection::btree_map(number(), number(), 0..3));
-    let fields = (rate(), flag(), times, flag(), maybe(checkout::questions()), flag(), maybe(maybe(small()))).prop_map(
-        |(tax_rate, is_correction, times_in_zone, overwrites, questions, sale_has_followed, capacity)| ChangeFields {
-            tax_rate,
-            is_correction,
-            times_in_zone,
-            overwrites,
-            questions,
-            sale_has_followed,
-            capacity,
-            bank_transfer: None,
+    let fields =
+        (rate(), flag(), times, flag(), maybe(checkout::questions()), flag(), maybe(maybe(small())), edits::clock())
+            .prop_map(
+                |(
+                    tax_rate,
+                    is_correction,
+                    times_in_zone,
+                    overwrites,
+                    questions,
+                    sale_has_followed,
+                    capacity,
+                    clock,
+                )| ChangeFields {
+                    tax_rate,
+                    is_correction,
+                    times_in_zone,
+                    overwrites,
+                    questions,
+                    sale_has_followed,
+                    capacity,
+                    bank_transfer: None,
+                    clock,
+                },
+            );
+    let price = (flag(), any::<[Option<bool>; 2]>(), prop::option::weighted(0.2, 0..12u32)).prop_map(
+        |(by_name_only, [follows_start, from_follows_start], set_of)| PriceFields {
+            by_name_only,
+            follows_start,
+            from_follows_start,
+            set_of,
         },
     );
-    let price = (flag(), any::<[Option<bool>; 2]>()).prop_map(|(by_name_only, [follows_start, from_follows_start])| {
-        PriceFields { by_name_only, follows_start, from_follows_start }
-    });
     let tickets = || vec(id().prop_map(TicketId), 0..3);
     let stock = prop_oneof![tickets().prop_map(ExchangeStock::Seats), category().prop_map(ExchangeStock::Best)];
     let exchange = (tickets(), show(), stock).prop_map(|(tickets, to, stock)| Exchange { tickets, to, stock });
@@ -689,14 +707,25 @@ fn about_productions() -> BoxedStrategy<Command> {
                 tagged
             })
             .boxed(),
-        (show(), maybe(category()), priced_category(), vec(price, 0..3), any::<bool>(), flag(), maybe(edits::days()))
-            .prop_map(|(show, category, priced, prices, all_dates, overwrites, days)| Command::PutTaggedCategory {
-                show,
-                category,
-                priced,
-                prices,
-                all_dates,
-                tagged: CategoryFields { overwrites, days, add_on: None }
+        (
+            show(),
+            maybe(category()),
+            priced_category(),
+            vec(price, 0..3),
+            any::<bool>(),
+            flag(),
+            maybe(edits::days()),
+            edits::slot()
+        )
+            .prop_map(|(show, category, priced, prices, all_dates, overwrites, days, slot)| {
+                Command::PutTaggedCategory {
+                    show,
+                    category,
+                    priced,
+                    prices,
+                    all_dates,
+                    tagged: CategoryFields { overwrites, days, slot, ..Default::default() },
+                }
             })
             .boxed(),
         (show(), category(), vec(0..3u32, 0..3))

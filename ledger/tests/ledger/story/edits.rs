@@ -130,6 +130,8 @@ fn category<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<E
         days: arguments.take_key("days").map(super::prices::days).transpose()?,
         per_buyer_max: removable(arguments, "per_buyer")?,
         sale_end_offset_ms: removable::<i64>(arguments, "sale_ends")?.map(|hours| hours.map(|it| it * 3_600_000)),
+        slot: arguments.take_key("entry").map(super::prices::entry).transpose()?,
+        is_closed: value(arguments, "closed")?,
         prices: Some(prices).filter(|prices| !prices.is_empty()),
         ..CategoryEdit::default()
     };
@@ -150,6 +152,7 @@ fn price(words: &str) -> Fallible<PriceEdit> {
             Some(("limit", limit)) => edit.limit = Some(parsed_or_none(limit)?),
             Some(("code", code)) => edit.code = Some(parsed_or_none::<String>(code)?.map(Into::into)),
             Some(("concession", is_set)) => edit.by_name_only = Some(parsed(is_set)?),
+            Some(("set", of)) => edit.set_of = Some(parsed_or_none(of)?),
             Some(("was", name)) => edit.previous_name = Some(name.into()),
             _ => return Err(format!("no field of a price: {word}").into()),
         }

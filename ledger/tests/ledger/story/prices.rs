@@ -2,7 +2,7 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [days=2+3\|none] [tax=N] [code_only=true] [all=true]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=` and `was=`; the tax is in thousandths of a percent. |
+//! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [days=2+3\|none] [entry=60+30] [tax=N] [code_only=true] [all=true] [later=s2:60]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=`, `set=` and `was=`; the tax is in thousandths of a percent. |
 //! | `prices s1` | prints the categories, with times in hours |
 //! | `bob: parties s1 "c1 Early -" "c2 -" [code=…]` | one order: each category, and a price for each ticket; `-` names none |
 //! | `bob: coded_seat t1 named=Fans code=…` | a seat at a price with a code |
@@ -10,7 +10,7 @@
 use holdfast_ledger::command::{
     Command, Dates, NewCategory, Party, Preference, PriceTerms, PricedCategory, Seen, Wanted, WantedSeat,
 };
-use holdfast_ledger::entities::{Days, TaxRate};
+use holdfast_ledger::entities::{Days, Slot, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
 use holdfast_ledger::money::Decimal;
 use holdfast_ledger::query;
@@ -28,7 +28,13 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
             let category = arguments.take_key("id").map(|name| story.names.id(name)).transpose()?.map(CategoryId);
             let show = ShowId(subject(arguments, story)?);
             let dates = if arguments.take_key("all").is_some() { Dates::All } else { Dates::One };
-            priced(arguments)?.command(show, category, dates, Feature::PriceRules.since())
+            let mut command = priced(arguments)?.command(show, category, dates, Feature::PriceRules.since());
+            if let Command::PutTaggedCategory { tagged, .. } = &mut command
+                && let Some((date, minutes)) = arguments.take_key("later").and_then(|it| it.split_once(':'))
+            {
+                tagged.later_starts = Some([(ShowId(story.names.id(date)?), minutes.parse()?)].into());
+            }
+            command
         }
         "parties" => {
             let (show, mut parties) = (ShowId(subject(arguments, story)?), Vec::new());
@@ -55,6 +61,7 @@ fn priced(arguments: &mut Arguments) -> Fallible<PricedCategory> {
     }
     let price = arguments.take_key("price").ok_or("at which price?")?.parse()?;
     let capacity = arguments.take_key("capacity").map(str::parse).transpose()?;
+    let times = arguments.take_key("entry").map(entry).transpose()?.flatten();
     Ok(PricedCategory {
         new: NewCategory { name, price, prices, capacity, by_name_only: false },
         tax_rate: TaxRate(arguments.take_key("tax").unwrap_or("0").parse()?),
@@ -62,7 +69,14 @@ fn priced(arguments: &mut Arguments) -> Fallible<PricedCategory> {
         terms,
         days: arguments.take_key("days").map(days).transpose()?.flatten(),
         add_on: Default::default(),
+        slot: times.map(|(after, minutes)| Slot { after, minutes, is_closed: false }),
     })
+}
+
+/// Reads `60+30`, the minutes from the start of the show and the length of a slot, or `none`.
+pub fn entry(text: &str) -> Fallible<Option<(u32, u32)>> {
+    let Some((after, minutes)) = text.split_once('+') else { return Ok(None) };
+    Ok(Some((after.parse()?, minutes.parse()?)))
 }
 
 /// Reads `2+3`, `none` for an add-on, or `all`.
@@ -87,6 +101,7 @@ fn price(words: &str) -> Fallible<((String, Decimal), PriceTerms)> {
             Some(("concession", _)) => terms.rules.tagged.by_name_only = Some(()),
             Some(("from_follows", follows)) => terms.rules.tagged.from_follows_start = Some(follows.parse()?),
             Some(("follows", follows)) => terms.rules.tagged.follows_start = Some(follows.parse()?),
+            Some(("set", of)) => terms.rules.tagged.set_of = Some(of.parse()?),
             Some(("was", name)) => terms.previous_name = Some(name.into()),
             _ => return Err(format!("no rule of a price: {word}").into()),
         }

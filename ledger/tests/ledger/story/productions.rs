@@ -3,20 +3,20 @@
 //! | line | meaning |
 //! |---|---|
 //! | `ann: add_date s1 starts="21:00:00" [hours=N]` | a draft like `s1` in its production; `hours` is its length |
-//! | `ann: change_show s1 [all=true] [other=true] [correction=true] [overwrites=true] [address=…] [rate=N] [capacity=N\|none] [hours=N] …` | new details; `other`: buyers get something else |
+//! | `ann: change_show s1 [all=true] [other=true] [correction=true] [overwrites=true] [address=…] [rate=N] [capacity=N\|none] [clocks="26:00:00 60"] [hours=N] …` | new details; `other`: buyers get something else |
 //! | `ann: category_on_dates s1 "Stalls" price=20 [id=c1] …` | `category` for all coming dates |
 //! | `ann: move_seats s1 c2 "0" "1"` | moves these segments |
 //! | `ann: delete_show s1`, `ann: delete_category s1 c1 [all=true]` | deletions |
 
 use holdfast_ledger::command::{ChangeFields, Command, DateDetails, PricedCategory, ShowChange};
-use holdfast_ledger::entities::Show;
+use holdfast_ledger::entities::{ClockChange, NewClock, Show};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::Write;
 
-use super::arguments::{Arguments, number, subject};
+use super::arguments::{Arguments, clock, number, subject};
 use super::shows::{details, flag, new_category};
-use super::{Fallible, Story};
+use super::{DAY_MS, Fallible, Story};
 
 pub const COMMANDS: &[&str] =
     &["add_date", "change_show", "category_on_dates", "delete_show", "delete_category", "move_seats"];
@@ -43,6 +43,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 sale_has_followed: None,
                 capacity: arguments.take_key("capacity").map(|number| number.parse().ok()),
                 bank_transfer: arguments.take_key("transfer").map(super::bank_transfers::terms),
+                clock: arguments.take_key("clocks").map(clock_change).transpose()?,
             }) {
                 tagged if tagged == ChangeFields::default() => {
                     Command::ChangeShow { show, version: None, change, all_dates }
@@ -63,6 +64,13 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         "delete_show" => Command::DeleteShow { show },
         _ => Command::DeleteCategory { show, category: CategoryId(subject(arguments, story)?), all_dates },
     })
+}
+
+/// Reads the time at which the venue's clocks change, and the minutes by which they go forward.
+fn clock_change(text: &str) -> Fallible<NewClock> {
+    let (at, minutes) = text.split_once(' ').ok_or("when, and by how much?")?;
+    let change = ClockChange { at_ms: DAY_MS + clock(at)?, forward_minutes: minutes.parse()? };
+    Ok(NewClock { change: Some(change), ..NewClock::default() })
 }
 
 fn date(show: &Show, arguments: &mut Arguments) -> Fallible<DateDetails> {

@@ -191,6 +191,18 @@ impl Zone {
         u64::try_from(other.0.to_timestamp(clock).ok()?.as_millisecond()).ok()
     }
 
+    /// Returns the minutes by which this zone's clocks are ahead of UTC at a time.
+    pub fn offset_minutes(&self, ms: u64) -> Option<i16> {
+        let at = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?;
+        i16::try_from(self.0.to_offset(at).seconds() / 60).ok()
+    }
+
+    /// Returns the time of the first change of this zone's clocks after `ms`.
+    pub fn next_change_ms(&self, ms: u64) -> Option<u64> {
+        let change = self.0.following(Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?).next()?;
+        u64::try_from(change.timestamp().as_millisecond()).ok()
+    }
+
     /// Returns the time that is as far from `to_ms` as `ms` is from `from_ms`, by this zone's clocks. They may change in
     /// between. The result stays on its side of `to_ms`.
     pub fn moved(&self, ms: u64, from_ms: u64, to_ms: u64) -> u64 {

@@ -51,7 +51,7 @@ pub const PRICES_AND_SEATS: Topic = Topic {
             let (staff, show, row) = w.own_show(|_| true)?;
             let (id, category) = w.category(&row, |_| true)?;
             let priced = priced(w, &category.name, category.capacity().is_some());
-            let priced = PricedCategory { days: category.days, add_on: category.add_on, ..priced };
+            let priced = PricedCategory { days: category.days, add_on: category.add_on, slot: category.slot, ..priced };
             let dates = w.any([Dates::One, Dates::One, Dates::All, Dates::Overwritten]);
             Some((staff, priced.command(show, Some(id), dates, w.state.meta().version)))
         }),
