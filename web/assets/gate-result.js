@@ -41,10 +41,11 @@ export function namedDays(ticket) {
 }
 
 /**
- * Returns a ticket's seat, or else its category or its title.
+ * Returns a ticket's time of entry or its seat, or else its category or its title.
  * @param {Ticket} ticket
  */
-export function place({ section, row, seat, category, title }) {
+export function place({ section, row, seat, category, title, entry }) {
+  if (entry) return t("entry-time", { time: `${entry.from}–${entry.until}` });
   const words = seatsLabel(section, row, seat ? [seat] : []) || (category ?? title);
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
@@ -81,7 +82,7 @@ function addOns(ticket) {
  */
 function details(ticket) {
   const kind = ticket.category ?? ticket.title;
-  const isKnown = place(ticket).toLowerCase().includes(kind.toLowerCase());
+  const isKnown = (ticket.entry && /^\d+:\d+$/.test(kind)) || place(ticket).toLowerCase().includes(kind.toLowerCase());
   return [ticket.name, ...said(ticket, ticket.answers), !isKnown && kind, t("order-number-label", { number: ticket.orderNumber })].filter(Boolean).join(" · ");
 }
 

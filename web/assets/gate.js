@@ -22,8 +22,8 @@ import { t } from "./texts.js";
 const SYNC_MS = { online: 10_000, offline: 3_000 };
 /** This tab's key for whether the camera was on. */
 const CAMERA = "gate-camera";
-/** Rejections of a valid code, which the list can decide by the ticket's admission and days. */
-const OF_VALID_CODES = ["admitted", "other_day"];
+/** Rejections of a valid code, which the list can decide by the ticket's admission, days and time. */
+const OF_VALID_CODES = ["admitted", "other_day", "other_time"];
 /** Rejections that say nothing about the ticket that they name. */
 const OF_THE_SCAN = ["undone", "unknown_key"];
 
@@ -93,6 +93,8 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
   const isAmongDays = !ticket.days?.length || ticket.days.includes(dayNumber(nowMs()));
   const isToday = isAmongDays && Date.parse(known.admitsFrom) <= nowMs() && nowMs() <= Date.parse(known.admitsUntil);
   if (!isToday && !anyDay) return { admitted: false, reason: "other_day", ticket, startsAt: known.startsAt };
+  const isInTime = !ticket.entry || (Date.parse(ticket.entry.admitsFrom) <= nowMs() && nowMs() < Date.parse(ticket.entry.endsAt));
+  if (!isInTime && !anyDay) return { admitted: false, reason: "other_time", ticket };
   recordScan({ scanId, ticketId, orderId, issue, scannedAt: new Date(nowMs()).toISOString() });
   return { admitted: true, ticket };
 }
@@ -171,6 +173,7 @@ async function scan(shown, anyDay = false) {
     const ticketId = result.ticket?.ticketId;
     if (result.admitted && ticketId) screen.action = [t("undo"), () => undo(ticketId, scanId)];
     if (result.reason === "other_day") screen.action = [t("door-admit-today-anyway"), () => enqueue({ shown, anyDay: true })];
+    if (result.reason === "other_time") screen.action = [t("door-admit-now-anyway"), () => enqueue({ shown, anyDay: true })];
     show(screen);
     if (result.admitted) sync();
   } else {

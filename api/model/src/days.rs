@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::display;
+use crate::entry::{EntryView, without_clock};
 use crate::times::ms;
 
 /// One day of a show. A new day begins at 05:00 at the venue.
@@ -47,6 +48,9 @@ pub struct DaysView {
     /// The dates and times of those days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub day_times: Vec<DayView>,
+    /// Present if it admits at one time of the day.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub entry: Option<EntryView>,
 }
 
 impl DaysView {
@@ -55,11 +59,30 @@ impl DaysView {
         DaysView {
             days: ticket.tagged.days.map(|days| days.numbers().collect()),
             day_times: DayView::of_spans(&ticket.day_spans, zone),
+            entry: ticket.slot.as_ref().map(|(slot, span)| EntryView::new(*slot, span, &zone())),
         }
     }
 
     pub fn is_add_on(&self) -> bool {
         self.days.as_ref().is_some_and(Vec::is_empty)
+    }
+
+    /// Returns whether it admits on only some days of its show, or at one time.
+    pub fn is_partial(&self) -> bool {
+        !self.day_times.is_empty() || self.entry.is_some()
+    }
+
+    /// Returns a ticket's kind for a place that also shows its days or its time.
+    pub fn kind_alone(&self, kind: &str) -> String {
+        display::kind_with_days(if self.entry.is_some() { without_clock(kind) } else { kind }, "", self.is_add_on())
+    }
+
+    /// Returns a ticket's kind with its days or its time: `Family · Entry 10:30–11:00`.
+    pub fn beside(&self, kind: &str) -> String {
+        match &self.entry {
+            Some(entry) => display::kind_with_days(without_clock(kind), &entry.sentence(), false),
+            None => display::kind_with_days(kind, &days_label(&self.day_times), self.is_add_on()),
+        }
     }
 }
 

@@ -111,7 +111,7 @@ impl<'a> HeldView<'a> {
             Some(name) => display::category_kind(name, self.category.price_name.as_deref(), self.name(), place),
             None => display::ticket_kind(&self.title, self.name(), place).into(),
         };
-        display::kind_with_days(&kind, "", self.seat.admits.is_add_on())
+        self.seat.admits.kind_alone(&kind)
     }
 
     /// Returns the id in the URL of the page that shows it: its show, or else its order.

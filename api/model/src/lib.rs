@@ -19,6 +19,7 @@ pub mod days;
 pub mod deliveries;
 pub mod discounts;
 pub mod display;
+pub mod entry;
 pub mod gates;
 pub mod held;
 pub mod imports;

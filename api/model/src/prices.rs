@@ -16,6 +16,10 @@ use utoipa::ToSchema;
 pub struct NamedPriceView<'a> {
     pub name: Cow<'a, str>,
     pub price: Price,
+    /// Present if it is sold only for this many tickets at a time. `price`, `limit` and `left` are for single tickets.
+    pub set_of: Option<u32>,
+    /// With `setOf`: the price of a whole set.
+    pub set_price: Option<Price>,
     /// It can be locked from then on.
     pub from: Option<Rfc3339>,
     /// It can be locked before then.
@@ -96,6 +100,6 @@ impl NamedPriceView<'_> {
 
     /// Returns whether only a buyer who chooses it gets it. A price without a rule that could end it is always one.
     pub fn is_concession(&self) -> bool {
-        self.by_name_only == Some(true) || !self.has_rules()
+        self.by_name_only == Some(true) || self.set_of.is_some() || !self.has_rules()
     }
 }

@@ -12,7 +12,8 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::days::{DaysView, days_label};
-use crate::display::{category_kind, kind_with_days, ticket_kind};
+use crate::display::{category_kind, ticket_kind};
+use crate::entry::EntryView;
 use crate::labels::{event_label, in_one_line, place_beside, seat_label};
 use crate::line_category::LineCategory;
 use crate::payouts::DeliveryName;
@@ -119,7 +120,7 @@ impl<'a> SeatView<'a> {
             }
             None => ticket_kind(title, event, place).into(),
         };
-        kind_with_days(&kind, &days_label(&self.admits.day_times), self.admits.is_add_on())
+        self.admits.beside(&kind)
     }
 
     /// Returns a ticket's title, without a category that only repeats the seat.
@@ -157,8 +158,19 @@ impl<'a> SeatView<'a> {
         VenueTime::of(moment, self.zone_name().as_deref())
     }
 
+    /// Returns the start of its show, or its time of entry.
     pub fn starts(&self) -> Option<VenueTime> {
-        Some(self.at_venue(self.starts_at.as_ref()?))
+        match &self.admits.entry {
+            Some(entry) => Some(self.at_entry(entry, &entry.label())),
+            None => Some(self.at_venue(self.starts_at.as_ref()?)),
+        }
+    }
+
+    /// Returns the start of an entry, with `times` in place of its clock.
+    pub(crate) fn at_entry(&self, entry: &EntryView, times: &str) -> VenueTime {
+        let start = self.at_venue(&entry.starts_at);
+        let [text, local] = [&start.text, &start.local].map(|text| text.replacen(&start.clock, times, 1));
+        VenueTime { text, local, clock: times.into(), ..start }
     }
 
     /// Like [`Self::starts`], but for a ticket that names days, it has those in place of the show's start.

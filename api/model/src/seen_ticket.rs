@@ -7,7 +7,7 @@ use holdfast_language::t;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::days::{DayView, DaysView, days_label, named_days};
+use crate::days::{DayView, DaysView, named_days};
 use crate::display;
 use crate::labels::in_one_line;
 use crate::seat::SeatView;
@@ -24,7 +24,7 @@ pub struct SeenTicket<'a> {
 impl SeenTicket<'_> {
     /// Returns the ticket for only this day.
     pub fn on(&self, day: &DayView) -> Self {
-        let admits = DaysView { days: Some(vec![day.number]), day_times: vec![day.clone()] };
+        let admits = DaysView { days: Some(vec![day.number]), day_times: vec![day.clone()], entry: None };
         SeenTicket { title: self.title.clone(), seat: SeatView { admits, ..self.seat.clone() } }
     }
 
@@ -41,8 +41,7 @@ impl SeenTicket<'_> {
 
     /// Returns what tells the ticket apart from others of its show.
     pub fn short_name(&self) -> String {
-        let admits = &self.seat.admits;
-        let kind = display::kind_with_days(self.kind(), &days_label(&admits.day_times), admits.is_add_on());
+        let kind = self.seat.admits.beside(self.kind());
         match (self.seat.place(), kind.as_str()) {
             (place, "") if place.is_empty() => t!("ticket").into(),
             (place, "") => place,
@@ -119,6 +118,26 @@ mod tests {
         ] {
             let ticket = seen(json!({"title": title, "eventName": "Hamlet", "section": section, "row": row}));
             assert_eq!(ticket.short_name(), name);
+        }
+    }
+
+    #[test]
+    fn a_ticket_of_a_slot_has_its_time_in_place_of_the_start() {
+        let entry = json!({
+            "after": 30, "minutes": 30, "from": "10:30", "until": "11:00", "admitsFrom": "2031-07-05T08:20:00Z",
+            "startsAt": "2031-07-05T08:30:00Z", "endsAt": "2031-07-05T09:00:00Z",
+        });
+        for (title, name) in [
+            ("Museum, 10:30", "Entry 10:30–11:00"),
+            ("Museum, 09:30 (Family)", "Family · Entry 10:30–11:00"),
+            ("Museum, Tour (Family)", "Tour (Family) · Entry 10:30–11:00"),
+        ] {
+            let ticket = seen(json!({
+                "title": title, "eventName": "Museum", "startsAt": "2031-07-05T08:00:00Z", "timeZone": "Europe/Berlin",
+                "entry": entry,
+            }));
+            assert_eq!(ticket.short_name(), name);
+            assert_eq!(ticket.seat.when().expect("a time").text, "Sat 5 Jul 2031, 10:30–11:00 Berlin time");
         }
     }
 

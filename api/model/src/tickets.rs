@@ -78,6 +78,8 @@ pub struct TicketView<'a> {
     /// The dates and times of those days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub day_times: Vec<DayView>,
+    /// Present if it admits at one time of the day.
+    pub entry: Option<crate::entry::EntryView>,
     /// The IANA name of the venue's time zone.
     pub time_zone: Option<Cow<'a, str>>,
     /// `true`: the ticket stays on sale after its event has begun.
@@ -134,7 +136,7 @@ impl<'a> TicketView<'a> {
             seat: self.seat.clone(),
             starts_at: self.starts_at,
             lasts_until: None,
-            admits: DaysView { days: self.days.clone(), day_times: self.day_times.clone() },
+            admits: DaysView { days: self.days.clone(), day_times: self.day_times.clone(), entry: self.entry.clone() },
             time_zone: self.time_zone.clone(),
             delivery: self.delivery,
         };

@@ -8,8 +8,6 @@ use holdfast_ledger::id::{TicketId, TransferId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::days::days_label;
-use crate::display::kind_with_days;
 use crate::seat::SeatView;
 use crate::times::VenueTime;
 
@@ -78,7 +76,7 @@ impl OfferedTicket<'_> {
     pub fn place(&self) -> String {
         let (place, admits) = (self.seat.place(), &self.seat.admits);
         let name = if place.is_empty() { &*self.title } else { &place };
-        kind_with_days(name, &days_label(&admits.day_times), admits.is_add_on())
+        admits.beside(name)
     }
 
     /// Returns whether both are for one event, which a list then names once.

@@ -105,6 +105,7 @@ const API_CODES: &[(&str, &str)] = &[
     ("order_not_complete", "The order is not paid yet"),
     ("order_not_issued", "The order comes from the shop, so only its buyer gets its codes"),
     ("other_day", "The ticket is not for today, and `anyDay` was not sent"),
+    ("other_time", "The ticket is for another time of entry, and `anyDay` was not sent"),
     ("outcome_unknown", "The request may have been executed; retry it with the same `Idempotency-Key`"),
     ("overloaded", "The node sheds load; nothing was done"),
     ("pass_not_found", "The caller has no live pass for the show"),
@@ -146,7 +147,7 @@ const API_CODES: &[(&str, &str)] = &[
 
 /// Those of them that have the status 409.
 const API_CONFLICTS: &str = "concurrent_change ledger_too_large no_broker no_payment_request not_indexed \
-    order_not_complete order_not_issued other_day payment_abandoned payments_off sign_in_to_confirm";
+    order_not_complete order_not_issued other_day other_time payment_abandoned payments_off sign_in_to_confirm";
 
 /// The code for a missing entity, by the part of a path that names it.
 const MISSING: [(&str, &str); 8] = [

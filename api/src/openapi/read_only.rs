@@ -6,7 +6,7 @@
 use serde_json::{Value, json};
 
 const ACCOUNT: &str = "banned createdAt erased expiriesInRow guest id locksLive sessions verified version";
-const TICKET: &str = "categoryId createdAt currency dayTimes days detailsVersion externalId id lineLength listing \
+const TICKET: &str = "categoryId createdAt currency dayTimes days detailsVersion entry externalId id lineLength listing \
     nextPrice orderId priceVersion refunded resaleOf reservedForSeconds reservedUntil resoldAs saleEnded sellerGone \
     showId status userId version withdrawalReason withdrawnByOperator";
 
@@ -34,6 +34,7 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("EmailChange", "createdAt id roles verified version"),
     ("ListingChange", "currency quantities tickets"),
     ("NewAnswer", "answeredAt closed isBuyerName question ticket wording"),
+    ("NewEntry", "admitsFrom endsAt from startsAt until"),
     ("NewNamedPrice", "automatic closed left needsCode"),
     (
         "NewRoom",
@@ -53,8 +54,8 @@ const READ_ONLY: &[(&str, &str)] = &[
     ("ShopSettingsChange", "nodeFlags"),
     (
         "ShowDetails",
-        "acceptsCodes bankObstacle categories closed dayTimes discount free hiddenQuestions id keptDates kind locked lowestPrice \
-         mergedIntoId moved organiserId otherDates own picture resaleOffers sections seller sold status successorId version waitingRoom",
+        "acceptsCodes bankObstacle categories closed dayTimes discount free hiddenQuestions id keptDates kind lastEntryEndsAt \
+         locked lowestPrice mergedIntoId moved organiserId otherDates own picture resaleOffers sections seller sold status successorId version waitingRoom",
     ),
     ("TicketChange", TICKET),
     (

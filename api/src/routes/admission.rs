@@ -6,13 +6,14 @@ use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{Command, Scanner};
-use holdfast_ledger::entities::Admission;
+use holdfast_ledger::entities::{Admission, Ticket};
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::GATE_CHARS_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
+use holdfast_model::days::DaysView;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Serialize;
@@ -34,7 +35,7 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(admit), Need::Sell, Load::Exempt)
         .takes_if_match()
-        .errors(&["admission_not_found already_admitted order_not_found other_day other_gate"])
+        .errors(&["admission_not_found already_admitted order_not_found other_day other_gate other_time"])
         .errors(&["sent_by_seller show_cancelled"])
         .errors(&["ticket_exchanged ticket_listed ticket_resold ticket_transferred", ENDED_ORDERS])
         .original()
@@ -54,7 +55,7 @@ request! {
         gate: Option<String>,
         /// The issue in the signed ticket. Without it, a transferred ticket is rejected.
         issue: Option<u32>,
-        /// Admits a day ticket on a day that it does not name.
+        /// Admits a day ticket on a day that it does not name, or that of a slot at another time.
         #[serde(rename = "anyDay")]
         any_day: Option<bool>,
     }
@@ -94,16 +95,27 @@ pub fn would_admit(state: &Ledger, code: Code, now_ms: u64) -> Result<bool, Stor
     Ok(query::validity(state, code)?.is_ok() && query::admission_at(state, code.ticket, now_ms)?.is_none())
 }
 
-/// Returns whether a code would admit on a day that its ticket does not name.
-fn is_for_other_day(state: &Ledger, code: Code, now_ms: u64) -> Result<bool, StoreError> {
-    let named = query::ticket(state, code.ticket)?.and_then(|ticket| ticket.show.zip(ticket.tagged.days));
-    let Some((show, days)) = named else { return Ok(false) };
-    let is_today = query::show(state, show)?.is_none_or(|show| show.is_among_days(Some(days), now_ms));
-    Ok(!is_today && would_admit(state, code, now_ms)?)
+/// Returns whether a ticket is for a slot that does not admit at `now_ms`.
+pub fn is_for_other_time(ticket: &Ticket, now_ms: u64) -> bool {
+    ticket.slot.is_some() && DaysView::of(ticket).entry.is_some_and(|entry| !entry.admits(now_ms))
 }
 
-/// Rejects a ticket whose order was charged back, or that is for other days. The ledger itself rejects refunded orders
-/// and unauthorised callers.
+/// Returns the error for a code that would admit on a day or at a time that its ticket does not name.
+fn untimely(state: &Ledger, code: Code, now_ms: u64) -> Result<Option<ApiError>, StoreError> {
+    let Some(ticket) = query::ticket(state, code.ticket)? else { return Ok(None) };
+    let show = ticket.show.filter(|_| ticket.tagged.days.is_some()).map_or(Ok(None), |id| query::show(state, id))?;
+    let error = if show.is_some_and(|show| !show.is_among_days(ticket.tagged.days, now_ms)) {
+        ApiError::conflict("other_day", "This ticket is for another day")
+    } else if is_for_other_time(&ticket, now_ms) {
+        ApiError::conflict("other_time", "This ticket is for another time")
+    } else {
+        return Ok(None);
+    };
+    Ok(would_admit(state, code, now_ms)?.then_some(error))
+}
+
+/// Rejects a ticket whose order was charged back, or that is for another day or time. The ledger itself rejects refunded
+/// orders and unauthorised callers.
 async fn check(app: &App, caller: &Caller, code: Code, any_day: bool) -> Result<(), ApiError> {
     let (user, Code { ticket, order, .. }, now_ms) = (caller.signed_in.user, code, app.now_ms());
     let find = |state: &Ledger| {
@@ -112,13 +124,13 @@ async fn check(app: &App, caller: &Caller, code: Code, any_day: bool) -> Result<
             query::may(state, caller.principal(), seller, holdfast_ledger::entities::Permission::Door)
         })?;
         let may_admit = is_seller || query::user(state, user)?.is_some_and(|user| user.roles.operator_admin);
-        let Some(order) = query::order(state, order)?.filter(|_| may_admit) else { return Ok((false, false)) };
-        Ok((is_charged_back(state, &order)?, !any_day && is_for_other_day(state, code, now_ms)?))
+        let Some(order) = query::order(state, order)?.filter(|_| may_admit) else { return Ok((false, None)) };
+        Ok((is_charged_back(state, &order)?, if any_day { None } else { untimely(state, code, now_ms)? }))
     };
     let seen = app.read(Consistency::Linearizable, find).await?;
     match seen.value {
         (true, _) => Err(refused(&Refusal::OrderRefunded { order }, seen.now_ms).log_index(seen.index)),
-        (_, true) => Err(ApiError::conflict("other_day", "This ticket is for another day").log_index(seen.index)),
+        (_, Some(error)) => Err(error.log_index(seen.index)),
         _ => Ok(()),
     }
 }

@@ -11,6 +11,7 @@ use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PRICE_CODE_CHARS_MAX;
 use holdfast_ledger::query::{self, KnownCode};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::entry::EntryView;
 use holdfast_model::prices::{CurrentPriceView, NamedPriceView};
 use holdfast_model::shows::CategoryView;
 use holdfast_raft::node::Consistency;
@@ -20,6 +21,7 @@ use utoipa::IntoParams;
 use crate::app::{App, Ledger};
 use crate::extract::Limited;
 use crate::extract::session::Caller;
+use crate::routes::door::entry_window::zone_of;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw};
 
@@ -162,9 +164,13 @@ impl Audience<'_> {
 
     fn price<'a>(&self, category: &Category, price: &'a CategoryPrice, show: &Show) -> NamedPriceView<'a> {
         let access = PriceAccess::Buyer { now_ms: self.now_ms, code: self.code };
+        let set_of = price.rules.tagged.set_of;
+        let fewest = vec![Some(price.name.clone()); set_of.unwrap_or(1) as usize];
         NamedPriceView {
             name: Cow::from(&price.name),
             price: Price::new(price.price_minor, show.currency),
+            set_of,
+            set_price: set_of.map(|of| Price::new(price.price_minor * u64::from(of), show.currency)),
             from: price.rules.from_ms.map(rfc3339),
             until: price.rules.until_ms.map(rfc3339),
             follows_start: price.rules.follows_start(show.details.starts_ms),
@@ -175,7 +181,7 @@ impl Audience<'_> {
             left: price.left(),
             needs_code: price.rules.code.is_some().then_some(true),
             code: price.rules.code.as_deref().filter(|_| self.sees_codes).map(Cow::from),
-            closed: category.check_prices(&[Some(price.name.clone())], access).err().map(Into::into),
+            closed: category.check_prices(&fewest, access).err().map(Into::into),
         }
     }
 
@@ -219,6 +225,8 @@ impl Audience<'_> {
             prices: prices.map(|price| self.price(category, price, show)).collect(),
             capacity: category.capacity().unwrap_or(category.stock.live()),
             days: category.days.map(|days| days.numbers().collect()),
+            entry: category.slot.map(|slot| EntryView::new(slot, &show.slot_span(slot), &zone_of(&show.details))),
+            closed: category.is_closed().then_some(true),
             tickets_per_buyer_max: category.add_on.per_buyer_max,
             buyer_limit: None,
             sale_ends_at: category.add_on.sale_ends_ms(show).map(rfc3339),

@@ -51,6 +51,8 @@ pub struct Problem {
     minimum: Option<Amount>,
     /// The largest party that can be seated.
     largest: Option<u32>,
+    /// The number of tickets in a set.
+    set_of: Option<u32>,
     /// The tickets that the categories of an order have left together, because they share a capacity.
     together: Option<u32>,
     /// The numbers of tickets that an order can take of a listing.

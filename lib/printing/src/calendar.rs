@@ -7,6 +7,7 @@
 //! or if that is equal and the `DTSTAMP` is later.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use jiff::Timestamp;
 use xxhash_rust::xxh3::xxh3_64;
@@ -26,6 +27,8 @@ pub struct Entry {
     pub ends_ms: Option<u64>,
     /// The days that a ticket names. `None` for all days, and empty for an add-on.
     pub days: Option<Vec<Day>>,
+    /// The time at which a ticket admits, if that is not the whole show.
+    pub slot: Option<Range<u64>>,
     /// With its city. Empty if it is not known.
     pub venue: String,
     /// Empty for a show without a ticket.
@@ -55,6 +58,8 @@ impl Entry {
 /// A `VEVENT`: a whole show, or one of its days.
 struct Event<'a> {
     day: Option<Day>,
+    /// From the first of its tickets' slots to the last, if each has one.
+    slots: Option<Range<u64>>,
     /// The entry that describes it.
     entry: &'a Entry,
     seats: Vec<&'a str>,
@@ -69,6 +74,8 @@ fn events_of<'a>(show: &[&'a Entry]) -> Vec<Event<'a>> {
             days.entry(day.number).or_insert((*day, *entry));
         }
     }
+    let slots: Option<Vec<_>> = show.iter().filter(|it| it.days.is_none()).map(|it| it.slot.clone()).collect();
+    let slots = slots.into_iter().flatten().reduce(|a, b| a.start.min(b.start)..a.end.max(b.end));
     let event = |day: Option<Day>, entry: &'a Entry| {
         let is_for_day = |own: &Entry| match (day, &own.days) {
             (Some(day), Some(own)) => own.is_empty() || own.iter().any(|it| it.number == day.number),
@@ -76,6 +83,7 @@ fn events_of<'a>(show: &[&'a Entry]) -> Vec<Event<'a>> {
         };
         Event {
             day,
+            slots: slots.clone(),
             entry,
             seats: show.iter().copied().filter(|it| is_for_day(it)).map(|it| it.seat.as_str()).collect(),
         }
@@ -119,9 +127,10 @@ pub fn file(publisher: Publisher<'_>, now_ms: u64, entries: &[Entry]) -> File {
     let mut lines: Vec<String> =
         ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Holdfast//Tickets//EN"].map(String::from).to_vec();
     lines.push(format!("METHOD:{method}"));
-    for Event { day, entry, seats } in events {
+    for Event { day, slots, entry, seats } in events {
         let Entry { identity, sequence, name, venue, notes, page, is_cancelled, .. } = entry;
-        let (starts_ms, ends_ms) = day.map_or((entry.starts_ms, entry.ends_ms), |day| (day.starts_ms, day.ends_ms));
+        let whole = slots.map_or((entry.starts_ms, entry.ends_ms), |slots| (slots.start, Some(slots.end)));
+        let (starts_ms, ends_ms) = day.map_or(whole, |day| (day.starts_ms, day.ends_ms));
         let identity = day.map_or_else(|| identity.clone(), |day| format!("{identity} day {}", day.number));
         lines.extend([
             "BEGIN:VEVENT".to_string(),
@@ -202,6 +211,7 @@ mod tests {
             starts_ms: 90_000_000,
             ends_ms: None,
             days: days.map(|days| days.iter().map(day).collect()),
+            slot: None,
             venue: String::new(),
             seat: (*seat).into(),
             notes: Vec::new(),
@@ -228,6 +238,33 @@ mod tests {
     }
 
     #[test]
+    fn an_event_spans_the_slots_of_its_tickets() {
+        const HOUR_MS: u64 = 3_600_000;
+        let entry = |slot: Option<Range<u64>>, days| Entry {
+            identity: "museum".into(),
+            sequence: 1,
+            name: "Museum".into(),
+            starts_ms: 9 * HOUR_MS,
+            ends_ms: Some(18 * HOUR_MS),
+            days,
+            slot: slot.map(|hours| hours.start * HOUR_MS..hours.end * HOUR_MS),
+            venue: String::new(),
+            seat: String::new(),
+            notes: Vec::new(),
+            page: String::new(),
+            is_cancelled: false,
+        };
+        let shop = Publisher { name: "Hall", site: "https://tickets.example", email: None };
+        for (other, from, until) in
+            [(entry(None, Some(Vec::new())), 11, 12), (entry(Some(14..15), None), 11, 15), (entry(None, None), 9, 18)]
+        {
+            let text = file(shop, 0, &[other, entry(Some(11..12), None)]).text;
+            let times = [format!("DTSTART:19700101T{from:02}0000Z"), format!("DTEND:19700101T{until}0000Z")];
+            assert!(times.iter().all(|time| text.contains(time)), "{text}");
+        }
+    }
+
+    #[test]
     fn a_written_calendar_is_read_back() {
         let name = format!("Dvořák; \"Rusalka\", {}", "Akt eins\\zwei – ".repeat(8));
         let entry = |seat: u32| Entry {
@@ -237,6 +274,7 @@ mod tests {
             starts_ms: 1_942_798_200_000,
             ends_ms: Some(1_942_801_800_000),
             days: None,
+            slot: None,
             venue: "Dodger Stadium, Los Angeles".into(),
             seat: format!("Row 4, seat {seat}"),
             notes: vec!["Doors open 18:00".into(), String::new()],

@@ -4,7 +4,7 @@ use holdfast_events::order_number::order_number;
 use holdfast_ledger::id::TicketId;
 use holdfast_model::amounts::price;
 use holdfast_model::days::DayView;
-use holdfast_model::display::{ShowNotes, kind_with_days};
+use holdfast_model::display::ShowNotes;
 use holdfast_model::passes::CalendarKey;
 use holdfast_model::times::ms;
 use holdfast_printing::{Code, calendar, pdf, receipt};
@@ -72,10 +72,7 @@ fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
     match details.seat.show_id.and_then(|id| content.shows.get(&id)) {
         Some(show) => {
             let notes = super::shows::notes(show, content.time_ms);
-            (
-                show.address_of(&venue),
-                if details.seat.admits.day_times.is_empty() { notes } else { notes.of_day_ticket() },
-            )
+            (show.address_of(&venue), if details.seat.admits.is_partial() { notes.of_day_ticket() } else { notes })
         }
         None => (venue, ShowNotes::default()),
     }
@@ -92,7 +89,7 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
         starts: details.seat.when().map(|when| when.text).unwrap_or_default(),
         doors,
         venue,
-        kind: kind_with_days(details.kind(), "", details.seat.admits.is_add_on()),
+        kind: details.seat.admits.kind_alone(details.kind()),
         holder_name: text(pass.holder_name.as_deref()),
         section: text(details.seat.section.as_deref()),
         row: text(details.seat.row.as_deref()),
@@ -134,6 +131,7 @@ fn entry(content: &EmailContent, key: &CalendarKey, details: &Details, page: Str
         starts_ms: ms(details.seat.starts_at?),
         ends_ms: details.seat.show_id.and_then(|id| content.shows.get(&id)?.ends_at).map(ms),
         days: details.seat.admits.days.as_ref().map(|_| details.seat.admits.day_times.iter().map(day).collect()),
+        slot: details.seat.admits.entry.as_ref().map(|entry| entry.span()),
         venue,
         seat: match details.seat.place() {
             place if place.is_empty() && details.seat.show_id.is_some() && details.seat.delivery.is_none() => {

@@ -106,7 +106,7 @@ impl Group {
         Group {
             name: details.event().into(),
             show: details.seat.show_id,
-            starts: details.seat.starts().map(|starts| starts.text).unwrap_or_default(),
+            starts: details.seat.starts_at.map(|at| details.seat.at_venue(&at).text).unwrap_or_default(),
             venue: details.seat.venue.as_deref().unwrap_or_default().into(),
             notes: ShowNotes::default(),
             lines: Vec::new(),

@@ -13,6 +13,7 @@ use holdfast_model::amounts::price;
 use holdfast_model::labels::in_one_line;
 use holdfast_model::listings::remarks_label;
 use holdfast_model::orders::OrderView;
+use holdfast_model::orders::lines::when_of;
 use holdfast_model::tickets::TicketView;
 use holdfast_model::times::ms;
 
@@ -58,7 +59,9 @@ pub(super) struct Sending {
 /// Lists tickets with the texts of their price, and of their note and face value. Each show is named once.
 fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String, String)>) -> Purchase {
     let (mut groups, mut first) = (Vec::<Group>::new(), None);
+    let mut seats = Vec::new();
     for (id, details, price, remarks) in tickets {
+        seats.push(&details.seat);
         first.get_or_insert_with(|| details.event_and_day());
         let code_of = (!details.seat.is_sent_by_seller()).then_some(id);
         let line = EmailLine { title: in_one_line(&[details.short_name(), remarks]), price, code_of };
@@ -74,6 +77,10 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String, Stri
     for group in &mut groups {
         if let Some(days) = group.own_days() {
             group.starts = days;
+        }
+        let own = Vec::from_iter(seats.iter().copied().filter(|seat| seat.show_id == group.show));
+        if own.iter().any(|seat| seat.admits.entry.is_some()) {
+            group.starts = when_of(&own).map(|when| when.text).unwrap_or_default();
         }
     }
     let event = match (first, groups.len()) {

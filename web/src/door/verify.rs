@@ -37,6 +37,9 @@ fn is_today(seat: &Seat, now_ms: u64) -> bool {
         let has_begun = day.number == 1 || day.starts_at.ms() <= Some(now_ms);
         has_begun && day.ends_at.is_none_or(|end| Some(now_ms) < end.ms())
     };
+    if let Some(entry) = &seat.admits.entry {
+        return entry.admits(now_ms);
+    }
     if !seat.admits.day_times.is_empty() && !seat.admits.day_times.iter().any(is_now) {
         return false;
     }
@@ -82,6 +85,10 @@ impl Verdict {
         !is_today(&self.seat, now_ms)
     }
 
+    fn is_timed(&self) -> bool {
+        self.seat.admits.entry.is_some()
+    }
+
     /// Returns section and seat, which staff read from afar, or the title if the ticket has none.
     fn name(&self) -> String {
         let place = Some(self.seat.place()).filter(|place| !place.is_empty());
@@ -115,9 +122,10 @@ impl Verdict {
             Some(Rejection::Listed) => t!("door-listed-resale-holder-can"),
             Some(Rejection::Exchanged) => t!("door-exchanged-buyer-another-ticket"),
             Some(Rejection::Resold) => t!("door-resold-buyer-new-code"),
-            // Only a gate gives the last six reasons.
+            // Only a gate gives the last seven reasons.
             Some(Rejection::Malformed | Rejection::OtherShow | Rejection::OtherSeller)
-            | Some(Rejection::OtherDay | Rejection::OtherGate | Rejection::Undone | Rejection::GateReplaced)
+            | Some(Rejection::OtherDay | Rejection::OtherTime | Rejection::OtherGate)
+            | Some(Rejection::Undone | Rejection::GateReplaced)
             | None => t!("door-no-ticket-ours-make"),
         }
     }
@@ -132,7 +140,7 @@ enum Effect {
     Foreign,
     /// The visitor sells it, and can admit its holder.
     Offered,
-    /// The visitor sells it for another day, and has to decide.
+    /// The visitor sells it for another day or time, and has to decide.
     OtherDay,
     /// The visitor sells it for another show of today than the one that they named.
     OtherShow,

@@ -18,6 +18,7 @@ fn entry(visit: &Visit, show: &Show) -> Option<Entry> {
         starts_ms: show.as_seat().starts_ms()?,
         ends_ms: show.ends_ms(),
         days: None,
+        slot: None,
         venue: show.full_address(),
         seat: String::new(),
         notes: show.notes(visit.now_ms()).lines(),

@@ -53,10 +53,17 @@ pub fn row_label(lines: &[LineView<'_>]) -> String {
     in_one_line(&[seats_label(section, row, &labels), first.kind()])
 }
 
-/// Returns the start of the show that these seats are for, or their days if each names some. Add-ons do not count.
+/// Returns the start of the show that these seats are for, or their days or times if each names some. Add-ons do not
+/// count.
 pub fn when_of(seats: &[&SeatView<'_>]) -> Option<VenueTime> {
     let tickets = || seats.iter().filter(|seat| !seat.admits.is_add_on());
     let mut seat = SeatView::clone(seats.first()?);
+    let entries: Option<BTreeMap<_, _>> =
+        tickets().map(|seat| seat.admits.entry.as_ref().map(|entry| ((entry.after, entry.minutes), entry))).collect();
+    if let Some((entries, first)) = entries.as_ref().and_then(|all| Some((all, *all.values().next()?))) {
+        return Some(seat.at_entry(first, &Vec::from_iter(entries.values().map(|entry| entry.label())).join(", ")));
+    }
+    seat.admits.entry = None;
     let has_all_days = tickets().any(|seat| seat.admits.day_times.is_empty());
     let days = tickets().filter(|_| !has_all_days).flat_map(|seat| &seat.admits.day_times);
     seat.admits.day_times = BTreeMap::from_iter(days.map(|day| (day.number, day.clone()))).into_values().collect();

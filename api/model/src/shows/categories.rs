@@ -23,9 +23,13 @@ impl<'a> CategoryView<'a> {
         self.tax_rate.as_deref().unwrap_or_default()
     }
 
-    /// Returns whether its last day or its own sale is over.
+    /// Returns whether it is closed, or its last day, its entry or its own sale is over.
     pub fn has_ended(&self) -> bool {
         self.ended == Some(true)
+    }
+
+    pub fn is_closed(&self) -> bool {
+        self.closed == Some(true)
     }
 
     /// Returns whether buyers get its standard price, which they do not if it sells only by code.
@@ -123,6 +127,18 @@ impl<'a> ShowView<'a> {
             .flatten()
             .collect::<Vec<_>>()
             .join(" · ")
+    }
+
+    /// Returns whether it has slots, also in a list of shows.
+    pub fn is_timed(&self) -> bool {
+        self.last_entry_ends_at.is_some()
+    }
+
+    /// Returns the categories that have an entry, the earliest first.
+    pub fn slots(&self) -> Vec<&CategoryView<'a>> {
+        let mut slots = Vec::from_iter(self.categories().iter().filter(|category| category.entry.is_some()));
+        slots.sort_by_key(|category| category.entry.as_ref().map(|entry| entry.after));
+        slots
     }
 
     pub fn has_day_tickets(&self) -> bool {

@@ -116,8 +116,10 @@ pub struct ShowView<'a> {
     pub doors_at: Option<Rfc3339>,
     /// If absent, the sale starts when the show is published.
     pub sale_starts_at: Option<Rfc3339>,
-    /// If absent, the sale ends when the show starts.
+    /// If absent, the sale ends at `lastEntryEndsAt`, or else when the show starts.
     pub sale_ends_at: Option<Rfc3339>,
+    /// Present if a category has an `entry`: the end of the last one.
+    pub last_entry_ends_at: Option<Rfc3339>,
     #[serde(default, deserialize_with = "crate::unknown::option")]
     pub closed: Option<SaleClosed>,
     /// `true` while orders need a pass from the show's waiting room.
@@ -148,7 +150,7 @@ pub struct ShowView<'a> {
     pub refund_rule: Option<Cow<'a, str>>,
     /// Buyers may request a refund until then. If absent, there is no deadline.
     pub refunds_end_at: Option<Rfc3339>,
-    /// If absent, transfers and resale end when the show starts.
+    /// If absent, transfers and resale end at `lastEntryEndsAt`, or else when the show starts.
     pub transfers_end_at: Option<Rfc3339>,
     pub resale_allowed: bool,
     pub moved: Option<MoveView<'a>>,
@@ -214,13 +216,18 @@ pub struct CategoryView<'a> {
     pub capacity: u32,
     /// The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on.
     pub days: Option<Vec<u32>>,
+    /// Present if its tickets admit at one time of the day. Such a category is a *slot*.
+    pub entry: Option<crate::entry::EntryView>,
+    /// Present and true if the slot sells nothing, also at the box office. Its tickets stay valid.
+    pub closed: Option<bool>,
     /// An add-on's own limit for each buyer. If absent, the show's applies.
     pub tickets_per_buyer_max: Option<u32>,
     /// In a show: the limit for each buyer that applies to an add-on.
     pub buyer_limit: Option<u32>,
     /// Present if an add-on's sale has an end of its own.
     pub sale_ends_at: Option<Rfc3339>,
-    /// Present and true if its last day or its own sale is over. Only the box office still sells it.
+    /// Present and true if its last day, its entry or its own sale is over, so that only the box office still sells it.
+    /// A closed slot has it too.
     pub ended: Option<bool>,
     /// The tickets that can be locked now. The show's `capacity` may lower it.
     pub free: u32,

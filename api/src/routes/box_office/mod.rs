@@ -28,7 +28,7 @@ pub fn routes() -> ApiRoutes {
             "sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold too_many_tickets",
         ])
         .errors(&["order_cancelled order_complete order_expired order_not_found order_refunded payment_in_progress"])
-        .errors(&["already_repaid answers_required repayment_due sale_ended"])
+        .errors(&["already_repaid answers_required incomplete_set repayment_due sale_ended slot_closed"])
         .ends_holds()
         .route(routes!(extend::extend), Need::BuyOrSell, Load::Exempt)
         .takes_if_match()
@@ -76,6 +76,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(actions::refund_show_order), Need::Sell, Load::Exempt)
         .errors(&[REFUNDS])
         .route(routes!(exchange::exchange_tickets), Need::Sell, Load::Exempt)
+        .errors(&["incomplete_set slot_closed"])
         .takes_if_match()
         .errors(&["all_held category_not_found charge_disputed charge_not_captured line_closed managed_by_show"])
         .errors(&["no_adjacent_seats other_production outbox_full refunded_in_order resale_not_ready sale_ended"])

@@ -30,9 +30,10 @@ pub fn around(starts_ms: u64, zone: &Zone) -> RangeInclusive<u64> {
 }
 
 /// Returns the window of a show. It begins no later than its doors open, and lasts until the end of the show, or of its
-/// first day, and at least as long as the sale.
+/// first day, and at least as long as the sale and the slots.
 pub fn of_show(show: &Show) -> RangeInclusive<u64> {
-    of_times(&show.details, show.extras.ends_ms)
+    let (from_ms, until_ms) = of_times(&show.details, show.extras.ends_ms).into_inner();
+    from_ms..=until_ms.max(show.last_entry_ends_ms().unwrap_or(0))
 }
 
 fn of_times(show: &ShowDetails, ends_ms: Option<u64>) -> RangeInclusive<u64> {

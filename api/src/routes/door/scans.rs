@@ -24,7 +24,7 @@ use super::{barcodes, entry_window};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
 use crate::extract::body::JsonBody;
-use crate::routes::admission::would_admit;
+use crate::routes::admission::{is_for_other_time, would_admit};
 use crate::routes::signed_ticket::check::{self, Rejection};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw, request};
@@ -60,7 +60,7 @@ request! {
         ticket_id: Option<EntityId>,
         order_id: Option<EntityId>,
         issue: Option<u32>,
-        /// Admits the holder although the show, or the ticket, is for another day.
+        /// Admits the holder although the show, or the ticket, is for another day or time.
         any_day: Option<bool>,
     }
 }
@@ -129,13 +129,18 @@ fn view(state: &Ledger, staff: &Staff, code: Option<Code>, reason: Option<Reject
     Ok(view)
 }
 
-/// Returns whether a scan would admit a ticket that is not for today.
-fn is_for_other_day(state: &Ledger, staff: &Staff, code: Code, now_ms: u64) -> Result<bool, StoreError> {
+/// Returns the rejection of a scan that would admit a ticket for another day or time.
+fn untimely(state: &Ledger, staff: &Staff, code: Code, now_ms: u64) -> Result<Option<Rejection>, StoreError> {
     let is_doors = |it: &Ticket| (it.show, it.seller) == (Some(staff.door.show), staff.door.seller) && staff.takes(it);
-    let Some(ticket) = query::ticket(state, code.ticket)?.filter(is_doors) else { return Ok(false) };
+    let Some(ticket) = query::ticket(state, code.ticket)?.filter(is_doors) else { return Ok(None) };
     let is_today =
         entry_window::of_show(&staff.show).contains(&now_ms) && staff.show.is_among_days(ticket.tagged.days, now_ms);
-    Ok(!is_today && would_admit(state, code, now_ms)?)
+    let reason = match is_today {
+        false => Rejection::OtherDay,
+        true if is_for_other_time(&ticket, now_ms) => Rejection::OtherTime,
+        true => return Ok(None),
+    };
+    Ok(would_admit(state, code, now_ms)?.then_some(reason))
 }
 
 /// Admits the holder of a code. Returns the rejection, if any, and the log index at which the result can be read.
@@ -147,10 +152,11 @@ async fn admit(
     any_day: bool,
 ) -> Result<(Option<Rejection>, u64), ApiError> {
     let now_ms = app.now_ms();
-    if !any_day && (staff.show.day_count() > 1 || !entry_window::of_show(&staff.show).contains(&now_ms)) {
-        let seen = app.read(Consistency::Stale, |state| is_for_other_day(state, staff, code, now_ms)).await?;
-        if seen.value {
-            return Ok((Some(Rejection::OtherDay), seen.index));
+    let has_parts = staff.show.day_count() > 1 || staff.show.is_timed();
+    if !any_day && (has_parts || !entry_window::of_show(&staff.show).contains(&now_ms)) {
+        let seen = app.read(Consistency::Stale, |state| untimely(state, staff, code, now_ms)).await?;
+        if seen.value.is_some() {
+            return Ok((seen.value, seen.index));
         }
     }
     let command = Command::AdmitIssue { scanner: staff.scanner(), code, scan: Some(scan) };

@@ -10,6 +10,8 @@ use holdfast_ledger::id::{CategoryId, OrderId, TicketId, UserId};
 use holdfast_ledger::query::{self, DoorGuest};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
+use holdfast_model::days::DaysView;
+use holdfast_model::entry::EntryView;
 use holdfast_model::gates::HeldAddOn;
 use holdfast_model::questions::{AnswerValue, GuestAnswer};
 use serde::Serialize;
@@ -39,6 +41,8 @@ pub struct DoorTicket {
     category: Option<String>,
     /// The numbers of the show's days on which it admits. Absent for all days, and empty for an add-on.
     days: Option<Vec<u32>>,
+    /// Present if it admits at one time of the day.
+    entry: Option<EntryView>,
     /// The name of its price, such as "Reduced", for which staff may ask for proof.
     price_name: Option<String>,
     /// The ticket's own name, or else the name in its order while the buyer holds it.
@@ -174,6 +178,7 @@ impl DoorTicket {
     fn new(code: Code, ticket: Ticket, admission: Option<&Admission>) -> DoorTicket {
         // After a refund, the same ticket may belong to another order.
         let admission = admission.filter(|admission| admission.order == code.order);
+        let entry = ticket.slot.as_ref().and_then(|_| DaysView::of(&ticket).entry);
         DoorTicket {
             ticket_id: code.ticket,
             order_id: code.order,
@@ -183,6 +188,7 @@ impl DoorTicket {
             title: ticket.title,
             category: None,
             days: ticket.tagged.days.map(|days| days.numbers().collect()),
+            entry,
             price_name: None,
             name: None,
             answers: Vec::new(),

@@ -45,7 +45,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(place), Need::Buy, Load::Begin)
         .errors(&["all_held currencies_differ managed_by_show price_changed price_not_available resale_forbidden"])
         .errors(&["show_not_found ticket_not_found ticket_reserved ticket_reserved_by_you ticket_sold"])
-        .errors(&["price_too_small show_merged split_not_allowed ticket_withdrawn", LOCKS, PASSES])
+        .errors(&["incomplete_set price_too_small show_merged split_not_allowed ticket_withdrawn", LOCKS, PASSES])
         .route(routes!(cancel), Need::BuyOrSell, Load::Exempt)
         .takes_if_match()
         .errors(&["order_complete order_refunded payment_in_progress"])

@@ -45,7 +45,7 @@ impl RoomReading {
         let ledger_ms = state.meta().now_ms;
         let now_ms = app.time_of(state).now_ms;
         let (categories, closed) = (query::categories(state, &show)?, query::closed(state, &show, now_ms)?);
-        let stock = show.stock_of(categories.iter().map(|(_, it)| it), |it| !show.is_after_days(it.days, now_ms));
+        let stock = show.stock_of(categories.iter().map(|(_, it)| it), |it| !show.is_after(it, now_ms));
         let stock = Stock { withdrawn: 0, ..stock };
         Ok(Some(RoomReading { id, show, room, ledger_ms, now_ms, categories, stock, closed }))
     }

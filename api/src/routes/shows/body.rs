@@ -14,6 +14,7 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::show_times::lasts_several_days;
 
 use super::questions::{self, QuestionBody};
+use super::slots;
 use crate::routes::door::entry_window::day_break_ms;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw, filled, request};
@@ -62,6 +63,7 @@ request! {
         time_zone: Change<String>,
         /// A new start shifts `doorsAt`, `endsAt`, `saleEndsAt`, `refundsEndAt` and `transfersEndAt` by the same amount, unless they
         /// are sent too. Without `allDates`, the end moves by the venue's clocks, also if they change during the show.
+        /// In a show with slots, a new start on the same day shifts only `doorsAt`.
         starts_at: Change<Time>,
         /// It cannot be changed.
         currency: Option<CurrencyCode>,
@@ -71,7 +73,8 @@ request! {
         /// A sale that has not begun, and starts within two days of the show, moves with a new start, unless this is `false`
         /// or `saleStartsAt` is sent too. Other dates keep their sales.
         sale_follows_start: Option<bool>,
-        /// Without it, the sale ends when the show starts. A show of several days gets its `endsAt`, and the sale follows that.
+        /// Without it, the sale ends when the show starts, or with its last slot. A show of several days gets its `endsAt`,
+        /// and the sale follows that.
         sale_ends_at: Change<Time>,
         /// Up to 4,000 characters, in several lines.
         description: Change<String>,
@@ -126,9 +129,9 @@ impl ShowBody<'_> {
         let tax_rate = tax_rate(filled(self.tax_rate), &mut errors).filter(|rate| *rate != TaxRate::ZERO);
         let capacity = self.capacity(&mut errors).flatten();
         let bank_transfer = self.bank_terms(None, &mut errors).flatten();
-        errors.settle(currency.map(|currency| {
-            (date, currency, ShowFields { tax_rate, questions, capacity, bank_transfer, merged_into: None })
-        }))
+        let clock_change = slots::clock_change(&date.details);
+        let tagged = ShowFields { tax_rate, questions, capacity, bank_transfer, clock_change, ..ShowFields::default() };
+        errors.settle(currency.map(|currency| (date, currency, tagged)))
     }
 
     /// Returns this change of a show.
@@ -140,6 +143,17 @@ impl ShowBody<'_> {
         let saved = DateDetails { details: show.details.clone(), extras: show.extras.clone(), production: None };
         let is_correction = errors.flag(self.is_correction, "isCorrection");
         let mut date = self.applied_to_date(saved, is_correction, all_dates, &mut errors);
+        if slots::keeps_times(show, &date.details) {
+            let (was, new) = (&show.details, &mut date.details);
+            for (sent, saved_ms, ms) in [
+                (self.ends_at, show.extras.ends_ms, &mut date.extras.ends_ms),
+                (self.sale_ends_at, was.sale_ends_ms, &mut new.sale_ends_ms),
+                (self.refunds_end_at, was.refunds_end_ms, &mut new.refunds_end_ms),
+                (self.transfers_end_at, was.transfers_end_ms, &mut new.transfers_end_ms),
+            ] {
+                *ms = if sent.is_none() { saved_ms } else { *ms };
+            }
+        }
         let old_end_ms = end_of_festival(&show.details, &show.extras);
         let end_ms = end_of_festival(&date.details, &date.extras);
         for (sent, saved_ms, ms) in [
@@ -173,6 +187,7 @@ impl ShowBody<'_> {
             capacity: self.capacity(&mut errors).filter(|capacity| *capacity != show.capacity()),
             bank_transfer: self.bank_terms(show.bank_terms(), &mut errors).filter(|terms| *terms != show.bank_terms()),
             is_correction: is_correction.then_some(()),
+            clock: slots::new_clock(&show.details, &date.details),
             sale_has_followed: (all_dates && moved_sale_ms.is_some()).then_some(()),
             ..ChangeFields::default()
         };

@@ -4,12 +4,13 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::{CategoryEdit, Edit, NewCategory, PriceEdit, PricedCategory};
+use holdfast_ledger::command::{CategoryEdit, Command, Edit, NewCategory, PriceEdit, PricedCategory};
 use holdfast_ledger::entities::{Days, Show, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::{
-    CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, DAYS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX,
+    CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, DAYS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX, SET_SIZES,
 };
+use holdfast_ledger::money::Decimal;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::secret::Secret;
@@ -21,6 +22,7 @@ use http::{HeaderMap, StatusCode, header};
 
 use super::body::{TICKETS_PER_BUYER_MAX, tax_rate};
 use super::productions::AllDatesQuery;
+use super::slots::{self, EntryBody};
 use super::visibility::own_show;
 use crate::app::{App, Done};
 use crate::extract::body::JsonBody;
@@ -56,6 +58,10 @@ request! {
         /// list makes the category an add-on, which is sold only with a ticket. The days cannot change while buyers hold
         /// tickets or wait for them.
         days: Change<Vec<u32>>,
+        /// Makes a standing category a slot, in a show of one day. It cannot change while buyers hold tickets or wait for them.
+        entry: Change<EntryBody>,
+        /// `true`: the slot sells nothing, also when its places come back. Its tickets stay valid.
+        closed: Change<bool>,
         /// The most of an add-on that one buyer may have locked or bought. By default, the show's limit applies to it.
         #[schema(minimum = 1, maximum = 10_000)]
         tickets_per_buyer_max: Change<u32>,
@@ -83,9 +89,14 @@ request! {
         #[serde(default, deserialize_with = "fields::given")]
         #[schema(required = true)]
         name: Required<String>,
-        /// A new price needs it.
+        /// The price of one ticket. A new price needs it, or `setPrice`.
         #[serde(default, deserialize_with = "fields::given")]
         price: Required<Amount>,
+        /// Makes it a concession that is sold only for this many tickets at a time, such as a family ticket.
+        #[schema(minimum = 2, maximum = 10)]
+        set_of: Change<u32>,
+        /// The price of a whole set, which must divide evenly. A `price` that changes has priority.
+        set_price: Option<Amount>,
         /// It can be locked from then on. With a code, this may be before the show's sale starts.
         from: Change<Time>,
         /// It can be locked before then. A lock keeps its price afterwards.
@@ -122,7 +133,7 @@ impl NamedPriceBody<'_> {
     fn edit(&self, target: &Target, errors: &mut FieldErrors) -> PriceEdit {
         let Target { app, show, saved, .. } = *target;
         let zone = show.details.zone.as_deref().and_then(|name| Zone::read(name).ok());
-        let edit = PriceEdit {
+        let mut edit = PriceEdit {
             name: changed(self.name, |raw| errors.line(raw, "name", PRICE_NAME_CHARS_MAX)).flatten(),
             previous_name: self
                 .previous_name
@@ -137,11 +148,39 @@ impl NamedPriceBody<'_> {
             by_name_only: changed(self.by_name_only, |raw| errors.flag(raw, "byNameOnly")),
             limit: changed(self.limit, |raw| raw.and_then(|_| errors.number(raw, "limit", 0..=CAPACITY_MAX))),
             code: changed(self.code, |raw| new_code(raw, errors)),
+            set_of: changed(self.set_of, |raw| raw.and_then(|_| errors.number(raw, "setOf", SET_SIZES)))
+                .filter(|of| of.is_some() || is_raised(app.cluster_version())),
         };
-        if edit.position_in(saved).is_none() {
-            require_name_and_price(self.name, self.price, errors);
+        let at = edit.position_in(saved);
+        if at.is_none() {
+            require_name_and_price(self.name, self.price.or(self.set_price), errors);
+        }
+        let minor = |price: Decimal| price.to_minor(show.currency).ok();
+        let keeps_price =
+            edit.price.is_none() || edit.price.and_then(minor) == at.and_then(|at| minor(saved.new.prices[at].1));
+        // A set that is sent back with `setOf` removed still has its `setPrice`.
+        if self.set_price.is_some() && keeps_price && !(edit.set_of == Some(None) && edit.price.is_some()) {
+            let of = edit.set_of.unwrap_or(at.and_then(|at| saved.terms[at].rules.tagged.set_of));
+            edit.price = self.share_of_set(of, target, errors);
         }
         edit
+    }
+
+    /// Returns the price of one ticket of a set `of` this many.
+    fn share_of_set(&self, of: Option<u32>, target: &Target, errors: &mut FieldErrors) -> Option<Decimal> {
+        let (currency, mut own) = (target.show.currency, FieldErrors::default());
+        let total = price_or_free(target.app, self.set_price, currency, &mut own).filter(|_| own.is_empty());
+        let message = match (total.and_then(|total| total.to_minor(currency).ok()), of.map(u64::from)) {
+            (Some(total), Some(of)) if total.is_multiple_of(of) => return Some(currency.display(total / of)),
+            (Some(total), Some(of)) => {
+                let [below, above] = [total / of, total / of + 1].map(|share| currency.display(share * of));
+                format!("The price must divide evenly among {of} tickets, as {below} and {above} do")
+            }
+            (Some(_), None) => "Only a set has this price; send setOf".into(),
+            (None, _) => "Must be 0, or an amount that cards can be charged".into(),
+        };
+        errors.add("setPrice", "invalid", message);
+        None
     }
 }
 
@@ -179,7 +218,15 @@ impl CategoryBody<'_> {
         let by_name_only = by_name_only.or(is_new.then_some(is_wheelchair));
         let days = changed(self.days, |raw| raw.and_then(|_| days(raw, &mut errors)));
         let rules = self.add_on_rules(target, days.unwrap_or(saved.days) == Some(Days::NONE), &mut errors);
+        let slot = changed(self.entry, |raw| {
+            errors.object("entry", raw?, |sent: EntryBody, errors| sent.read(saved.slot, errors))
+        });
+        let is_closed = changed(self.closed, |raw| errors.flag(raw, "closed"));
+        // Before the raise, there is nothing to remove.
+        let may_remove = is_raised(app.cluster_version());
         errors.settle(Some(CategoryEdit {
+            slot: slot.filter(|slot| may_remove || slot.is_some()),
+            is_closed: is_closed.filter(|is_closed| may_remove || *is_closed),
             name,
             price,
             capacity,
@@ -258,7 +305,12 @@ pub async fn create(
     let defaults = PricedCategory { tax_rate: show.tax_rate(), ..PricedCategory::plain(new) };
     let edit = sent.edit(&Target { app: &app, show: &show, saved: &defaults, is_new: true })?;
     let priced = edit.applied(defaults).map_err(|refusal| refused(&refusal, 0))?;
-    let command = priced.command(id, None, query.dates(), app.cluster_version());
+    let mut command = priced.command(id, None, query.dates(), app.cluster_version());
+    if let Command::PutTaggedCategory { all_dates: true, tagged, .. } = &mut command
+        && tagged.slot.is_some()
+    {
+        tagged.later_starts = slots::later_starts(&app, id, &show).await?;
+    }
     let covered = |body: &[u8]| codec::encode(&(id, None::<CategoryId>, query.is_set(), body)).to_vec();
     let request = idempotency::request_with_body(&headers, &body, covered);
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;

@@ -80,7 +80,7 @@ impl Detailed {
             known: None,
             version: state.meta().version,
             bank_access: show.bank_terms().and(show.organiser).map(|it| state.bank_access(it)).transpose()?,
-            stocked: StockedShow { id, show, availability, own: None },
+            stocked: StockedShow::new(state, id, show, availability)?,
             categories,
             seller,
             is_staff,
@@ -154,7 +154,7 @@ impl Detailed {
         let seen = self.categories.iter().filter(|(_, row)| audience.sees(row));
         if seen.clone().any(|(_, row)| row.code_only) {
             let (show, all) = (&self.stocked.show, self.categories.iter().map(|(_, row)| row));
-            view.free = show.stock_of(all, |row| audience.sees(row) && !show.is_after_days(row.days, now_ms)).free;
+            view.free = show.stock_of(all, |row| audience.sees(row) && !show.is_after(row, now_ms)).free;
         }
         let offer = self.offer();
         view.bank_obstacle = offer.as_ref().and_then(|offer| offer.pay_by_ms(now_ms).err()).map(Into::into);
@@ -254,7 +254,7 @@ pub async fn create(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let new = body.parse_known::<ShowBody>()?.new_show()?;
-    let command = creation(new);
+    let command = creation(&app, new);
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let Reply::Show { show: id, .. } = done.reply else { unreachable!("creating a show replies with its id") };
     Ok(located(changed(&app, &caller, StatusCode::CREATED, id, &done).await?, &format!("/api/shows/{id}")))

@@ -26,6 +26,7 @@ mod seat_map;
 mod seats;
 mod sections;
 mod similar;
+mod slots;
 mod tickets;
 pub mod transcode;
 mod venue_map;
@@ -111,9 +112,9 @@ pub fn routes() -> ApiRoutes {
         .errors(&["above_max_price all_held category_not_found no_adjacent_seats price_not_available sold_out"])
         .errors(&["managed_by_show price_changed ticket_not_found ticket_reserved ticket_reserved_by_you ticket_sold"])
         .errors(&["currencies_differ price_too_small resale_forbidden ticket_withdrawn", LOCKS, PASSES])
-        .errors(&["show_merged split_not_allowed"])
+        .errors(&["incomplete_set show_merged slot_closed split_not_allowed"])
         .route(routes!(waiting_list::join), Need::Buy, Load::Begin)
-        .errors(&["no_adjacent_seats"])
+        .errors(&["no_adjacent_seats slot_closed"])
         .errors(&["add_on_limit buyer_limit cooling_down own_ticket price_not_available sale_ended sale_not_started"])
         .errors(&["seller_banned show_cancelled show_not_published stock_available too_many_locks_from_address"])
         .errors(&["ticket_required too_many_places too_many_tickets verified_account_required", PASSES])

@@ -86,13 +86,20 @@ pub async fn remove(
 
 /// Gives the other coming dates a picture, or none. One entry cannot write that many, so each date has its own command.
 /// Dates that have the picture are skipped, so an interrupted request continues when it is sent again.
+/// Dates with slots share the picture of their production's first show.
 async fn put_on_other_dates(
     app: &App,
     (caller, limited): (&Caller, Limited),
     (id, show): (ShowId, &Show),
     picture: Option<&NewPicture>,
 ) -> Result<(), ApiError> {
-    for date in coming_dates(app, id, show).await? {
+    let mut dates = coming_dates(app, id, show).await?;
+    let lender = app.read(Consistency::Stale, |state| query::picture_lender(state, show)).await?.value;
+    if let Some((first, row)) = lender.filter(|(_, row)| !row.is_cancelled()) {
+        dates.retain(|(date, row)| *date != first && (row.picture_version.is_some() || !row.is_timed()));
+        dates.extend((first != id).then_some((first, row)));
+    }
+    for (date, _) in dates {
         let saved = app.read(Consistency::Stale, |state| query::picture(state, date, PictureSize::Small)).await?;
         if saved.value.as_ref() != picture.map(|picture| &picture.small) {
             limited.bulk_rows(app, caller, picture.map_or(1, |_| ROWS_PER_PICTURE)).await?;

@@ -13,6 +13,7 @@ use holdfast_ledger::limits::{DATES_PER_CHANGE_MAX, PAGE_ROWS_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::{Bound, Refusal};
 use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_ledger::version::is_raised;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 use serde::Deserialize;
@@ -49,7 +50,8 @@ impl AllDatesQuery {
 }
 
 /// Returns the command that creates a draft.
-pub fn creation((date, currency, tagged): (DateDetails, Currency, ShowFields)) -> Command {
+pub fn creation(app: &App, (date, currency, mut tagged): (DateDetails, Currency, ShowFields)) -> Command {
+    tagged.clock_change = tagged.clock_change.filter(|_| is_raised(app.cluster_version()));
     if tagged != ShowFields::default() {
         return Command::CreateTaggedDate { date: Box::new(date), currency, tagged };
     }
@@ -76,6 +78,7 @@ pub async fn revision(
     if date.details.zone != show.details.zone {
         tagged.times_in_zone = Some(times_in_zone(app, show, date).await?);
     }
+    tagged.clock = tagged.clock.filter(|_| is_raised(app.cluster_version()));
     if tagged != ChangeFields::default() {
         return Ok(Command::ChangeTaggedShow { show: id, version, change: Box::new(change), all_dates, tagged });
     }
@@ -101,12 +104,12 @@ pub fn check_start(app: &App, show: &Show, change: &ShowChange) -> Result<(), Ap
 }
 
 /// Returns the other dates of a show's production that have neither begun nor been cancelled.
-pub async fn coming_dates(app: &App, id: ShowId, show: &Show) -> Result<Vec<ShowId>, ApiError> {
+pub async fn coming_dates(app: &App, id: ShowId, show: &Show) -> Result<Vec<(ShowId, Show)>, ApiError> {
     let (from_ms, mut dates, mut after) = (app.now_ms(), Vec::new(), None);
     loop {
         let read = |state: &Ledger| query::dates_of_production(state, show, from_ms, after.as_ref(), PAGE_ROWS_MAX);
         let Page { rows, next } = app.read(Consistency::Stale, read).await?.value;
-        dates.extend(rows.into_iter().filter(|(other, date)| *other != id && !date.is_cancelled()).map(|(id, _)| id));
+        dates.extend(rows.into_iter().filter(|(other, date)| *other != id && !date.is_cancelled()));
         if dates.len() >= DATES_PER_CHANGE_MAX {
             return Err(refused(&Refusal::TooMany { what: Bound::Dates, max: DATES_PER_CHANGE_MAX as u32 }, from_ms));
         }
@@ -122,6 +125,8 @@ pub async fn coming_dates(app: &App, id: ShowId, show: &Show) -> Result<Vec<Show
 pub struct DatesQuery {
     /// The earliest start, in RFC 3339. Without it, past dates are included.
     from: Option<String>,
+    /// The latest start (exclusive).
+    to: Option<String>,
 }
 
 /// `GET /api/shows/:id/dates`: returns the dates of a show's production, itself included, the soonest first. Only the
@@ -138,11 +143,14 @@ pub async fn dates(
     LongListing(mut listing): LongListing,
 ) -> Result<Response, ApiError> {
     let (id, reader) = (path_id(&id, "id")?, identity.caller());
-    let malformed = || ApiError::bad_field("from", "invalid", "from must be an RFC 3339 time");
-    let from_ms = query.from.as_deref().map_or(Some(0), parse_rfc3339).ok_or_else(malformed)?;
+    let time_ms = |text: &Option<String>, field: &'static str| {
+        let malformed = || ApiError::bad_field(field, "invalid", format!("{field} must be an RFC 3339 time"));
+        text.as_deref().map(|text| parse_rfc3339(text).ok_or_else(malformed)).transpose()
+    };
+    let (from_ms, to_ms) = (time_ms(&query.from, "from")?.unwrap_or(0), time_ms(&query.to, "to")?);
     let show = found(listing.read_first(&app, |state| visible(state, id, reader)).await?)?.value;
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let (page, mut rows) = (query::dates_of_production(state, &show, from_ms, after, limit)?, Vec::new());
+        let (page, mut rows) = (query::dates_between(state, &show, (from_ms, to_ms), after, limit)?, Vec::new());
         for (id, date) in page.rows {
             if date.status != ShowStatus::Draft || visible(state, id, reader)?.is_some() {
                 rows.push(StockedShow::read(&app, state, id, date)?);

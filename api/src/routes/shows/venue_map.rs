@@ -241,7 +241,7 @@ async fn apply(
     let mut index = own.index;
     // The first pass only checks. It keeps nothing, because a stadium has many dates.
     for writes in [false, true] {
-        for date in dates.iter().copied() {
+        for date in dates.iter().map(|(date, _)| *date) {
             let (_, theirs) = read_stock(&app, &caller, limited, date).await?;
             let mut moved = Vec::new();
             for segment in &theirs.stock.segments {

@@ -21,12 +21,22 @@ pub struct StockedShow {
     pub availability: Availability,
     /// The caller's own tickets in an open show, if they were requested.
     pub own: Option<Stock>,
+    /// The show that has its picture, and the version of that.
+    picture: Option<(ShowId, u64)>,
 }
 
 impl StockedShow {
+    pub fn new(state: &Ledger, id: ShowId, show: Show, availability: Availability) -> Result<StockedShow, StoreError> {
+        let picture = match show.picture_version {
+            Some(version) => Some((id, version)),
+            None => query::picture_lender(state, &show)?.and_then(|(id, first)| Some((id, first.picture_version?))),
+        };
+        Ok(StockedShow { id, show, availability, own: None, picture })
+    }
+
     pub fn read(app: &App, state: &Ledger, id: ShowId, show: Show) -> Result<StockedShow, StoreError> {
         let availability = query::availability(state, id, &show, app.time_of(state).now_ms)?;
-        Ok(StockedShow { id, show, availability, own: None })
+        StockedShow::new(state, id, show, availability)
     }
 
     /// Reads a show for its seller. An organiser also sees the categories that sell only by code.
@@ -38,13 +48,13 @@ impl StockedShow {
         let (categories, now_ms) = (query::categories(state, &show)?, app.time_of(state).now_ms);
         let mut availability = query::availability_of_categories(state, &show, &categories, now_ms)?;
         let all = categories.iter().map(|(_, category)| category);
-        availability.stock.free = show.stock_of(all, |it| !show.is_after_days(it.days, now_ms)).free;
-        Ok(StockedShow { id, show, availability, own: None })
+        availability.stock.free = show.stock_of(all, |it| !show.is_after(it, now_ms)).free;
+        StockedShow::new(state, id, show, availability)
     }
 }
 
 pub fn show_view<'a>(stocked: &'a StockedShow) -> ShowView<'a> {
-    let StockedShow { id, show, availability: Availability { stock, lowest, closed }, own } = stocked;
+    let StockedShow { id, show, availability: Availability { stock, lowest, closed }, own, picture } = stocked;
     let details = &show.details;
     let given = |text: &'a String| Some(text.as_str()).filter(|text| !text.is_empty());
     ShowView {
@@ -73,6 +83,7 @@ pub fn show_view<'a>(stocked: &'a StockedShow) -> ShowView<'a> {
         doors_at: details.doors_ms.map(rfc3339),
         sale_starts_at: details.sale_starts_ms.map(rfc3339),
         sale_ends_at: details.sale_ends_ms.map(rfc3339),
+        last_entry_ends_at: show.last_entry_ends_ms().map(rfc3339),
         closed: closed.map(sale_closed),
         waiting_room: show.room_active,
         accepts_codes: false,
@@ -103,7 +114,7 @@ pub fn show_view<'a>(stocked: &'a StockedShow) -> ShowView<'a> {
         asks_name: show.extras.asks_name,
         questions: Vec::new(),
         hidden_questions: Vec::new(),
-        picture: show.picture_version.map(|version| picture_paths(*id, version)),
+        picture: picture.map(|(id, version)| picture_paths(id, version)),
         successor_id: show.successor,
         merged_into_id: show.tagged.merged_into,
         categories: None,

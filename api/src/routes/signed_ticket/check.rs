@@ -63,6 +63,8 @@ pub enum Rejection {
     OtherGate,
     /// At a door: its show is not today, or it is for other days of the show, and `anyDay` was not sent.
     OtherDay,
+    /// At a door: its entry is more than ten minutes ahead or over, and `anyDay` was not sent.
+    OtherTime,
     /// At a door: the scan is a retry of one that was undone.
     Undone,
     /// The ledger was restored, and does not have the key that it names. The holder gets a new code by opening the

@@ -64,9 +64,12 @@ impl Views {
         is_open && self.has_passed(self.end_of_day_resale(ticket).or(ticket.sale_ends_ms(self.version)))
     }
 
-    /// Returns the end of the last day of a day ticket's listing, if its show sells for longer.
+    /// Returns the end of a listing's last day or slot, if its show sells for longer.
     fn end_of_day_resale(&self, ticket: &Ticket) -> Option<u64> {
-        let ends_ms = resale_days_end_ms(&ticket.day_spans, self.version).filter(|_| ticket.resale_of.is_some())?;
+        let slot_end_ms = ticket.slot.as_ref().map(|(_, span)| span.end);
+        let ends_ms = slot_end_ms
+            .or(resale_days_end_ms(&ticket.day_spans, self.version))
+            .filter(|_| ticket.resale_of.is_some())?;
         ticket.sale_ends_ms(self.version).is_none_or(|sale_ms| ends_ms < sale_ms).then_some(ends_ms)
     }
 
@@ -94,10 +97,11 @@ pub fn ticket_view<'a>(id: TicketId, ticket: &'a Ticket) -> TicketView<'a> {
         Holding::Locked { order } | Holding::Sold { order } => Some(order),
         Holding::Free | Holding::Offered { .. } => None,
     };
-    let (details, DaysView { days, day_times }) = (&ticket.details, DaysView::of(ticket));
+    let (details, DaysView { days, day_times, entry }) = (&ticket.details, DaysView::of(ticket));
     TicketView {
         days,
         day_times,
+        entry,
         id,
         title: Cow::from(&ticket.title),
         price: Price::new(ticket.price_minor, ticket.currency),

@@ -46,6 +46,7 @@ pub(super) fn field_and_message(refusal: &Refusal) -> Option<(String, String)> {
             "A price with tickets is removed, and this new one would count its limit from 0. \
              Rename that price, or save its removal first. If somebody has just renamed it, begin again",
         ),
+        Price(PriceRefusal::InvalidSet { at }) => (&*format!("prices[{at}].setOf"), "A set has 2 to 10 tickets"),
         Price(PriceRefusal::InvalidTaxRate) => ("taxRate", "The tax rate cannot be above 100 %"),
         _ => return None,
     };
@@ -141,8 +142,10 @@ fn field_name(field: Field) -> &'static str {
         Field::Starts => "startsAt",
         Field::Doors => "doorsAt",
         Field::Street => "address",
-        Field::Ends | Field::NamedDay => "endsAt",
-        Field::FirstDay => "startsAt",
+        Field::Ends | Field::NamedDay | Field::SlotDays => "endsAt",
+        Field::FirstDay | Field::SlotStart => "startsAt",
+        Field::Slot => "entry",
+        Field::Closed => "closed",
         Field::Days => "days",
         Field::GateCategories => "categoryIds",
         Field::Order => "orderId",
@@ -190,6 +193,14 @@ fn rule(field: Field) -> Option<String> {
         Field::FirstDay => "Day tickets count from the first day, and some are sold, locked or waited for. \
             Move the start and the end together, or add days at the end"
             .into(),
+        Field::Slot => "Only a standing category without days, in a show of one day, has a time of entry. \
+            That ends within 24 hours of the start"
+            .into(),
+        Field::Closed => "Only a category with a time of entry can be closed".into(),
+        Field::SlotStart => "Times of entry stay as they are on the same day, and one would be before this start or \
+            more than 24 hours after it. To open later, close the early times"
+            .into(),
+        Field::SlotDays => "A show with times of entry lasts at most 24 hours".into(),
         Field::AddOn => "A ticket and an add-on cannot be exchanged for each other".into(),
         Field::GateCategories => "Name one or more of the show's categories, each once".into(),
         Field::Ends => "The end must be after the start".into(),

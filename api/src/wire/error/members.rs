@@ -161,6 +161,7 @@ pub(super) fn with_members(error: ApiError, refusal: &Refusal, now_ms: u64) -> A
         Room(RoomRefusal::AccountTooNew { created_before_ms }) => {
             error.member("accountsCreatedBefore", &rfc3339(*created_before_ms))
         }
+        Price(PriceRefusal::IncompleteSet { of }) => error.member("setOf", of),
         Price(PriceRefusal::NotAvailable(reason)) => {
             let error = error.member("reason", &PriceClosed::from(*reason));
             match reason {

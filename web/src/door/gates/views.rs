@@ -2,6 +2,7 @@
 
 use holdfast_language::t;
 use holdfast_model::days::{DayView, days_are_over, named_days_label};
+use holdfast_model::entry::{EntryView, without_clock};
 use holdfast_model::gates::{DayAdmission, HeldAddOn};
 use holdfast_model::questions::{AnswerValue, GuestAnswer};
 use holdfast_model::times::VenueTime;
@@ -17,7 +18,7 @@ use crate::ui::views::Seat;
 use crate::ui::when::{Moment, MomentExt};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
-pub fn reasons() -> [(&'static str, &'static str, &'static str); 18] {
+pub fn reasons() -> [(&'static str, &'static str, &'static str); 19] {
     [
         ("admitted", t!("already-in"), t!("door-a-ticket-counts-once")),
         ("refunded", t!("refunded"), t!("door-money-ticket-went-back")),
@@ -30,6 +31,7 @@ pub fn reasons() -> [(&'static str, &'static str, &'static str); 18] {
         ("other_seller", t!("door-not-one-tickets"), t!("door-another-seller-sold-not")),
         ("other_gate", t!("door-for-another-gate"), t!("door-gate-does-not-admit")),
         ("other_day", t!("door-for-another-day"), t!("door-not-used-up-if")),
+        ("other_time", t!("door-for-another-time"), t!("door-not-used-up")),
         ("undone", t!("door-this-scan-was-undone"), t!("door-scan-the-ticket-again")),
         ("gate_replaced", t!("door-link-was-replaced"), t!("door-not-used-up")),
         ("malformed", t!("door-not-a-ticket"), t!("door-no-ticket-ours-make")),
@@ -175,11 +177,12 @@ pub struct DoorTicket {
 impl DoorTicket {
     /// Returns its category, or the title of a ticket without one.
     fn kind(&self) -> &str {
-        self.category.as_deref().unwrap_or(&self.title)
+        let kind = self.category.as_deref().unwrap_or(&self.title);
+        if self.seat.admits.entry.is_some() { without_clock(kind) } else { kind }
     }
 
     pub fn place(&self) -> String {
-        place_or_title(&self.seat, self.kind())
+        self.seat.admits.entry.as_ref().map_or_else(|| place_or_title(&self.seat, self.kind()), EntryView::sentence)
     }
 
     /// Returns the name of its price, for which staff may ask for proof. Empty if it adds nothing.

@@ -3,8 +3,6 @@
 use holdfast_events::wire::types::TicketStatus;
 use holdfast_language::t;
 use holdfast_ledger::entities::Split;
-use holdfast_model::days::days_label;
-use holdfast_model::display::kind_with_days;
 use holdfast_model::listings::{ListedWith, remarks_label};
 use holdfast_model::tickets::TicketView;
 use holdfast_model::times::VenueTime;
@@ -126,9 +124,7 @@ impl Ticket {
         let kind = self.seat.kind_in(&self.title, &Default::default());
         let admits = &self.seat.admits;
         match self.place() {
-            place if place.is_empty() => {
-                kind_with_days(&self.title, &days_label(&admits.day_times), admits.is_add_on())
-            }
+            place if place.is_empty() => admits.beside(&self.title),
             place => holdfast_model::labels::in_one_line(&[place, kind]),
         }
     }

@@ -157,6 +157,7 @@ async fn calendar_of(visit: &Visit, mut tickets: Vec<Held>) -> Result<Response, 
                 .days
                 .as_ref()
                 .map(|_| ticket.seat.admits.day_times.iter().filter_map(calendar_day).collect()),
+            slot: ticket.seat.admits.entry.as_ref().map(|entry| entry.span()),
             venue: shows.venue(ticket),
             seat: match ticket.seat.place() {
                 place if place.is_empty() && shows.get(ticket).is_some() => {

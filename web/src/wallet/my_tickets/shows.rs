@@ -48,6 +48,6 @@ impl Shows {
 
     pub fn notes(&self, ticket: &Held) -> ShowNotes {
         let notes = self.entry(ticket).map(|(_, notes)| notes.clone()).unwrap_or_default();
-        if ticket.seat.admits.day_times.is_empty() { notes } else { notes.of_day_ticket() }
+        if ticket.seat.admits.is_partial() { notes.of_day_ticket() } else { notes }
     }
 }
