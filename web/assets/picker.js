@@ -4,6 +4,7 @@
 //     [data-minor]           the price of the number or the checkboxes in it
 //       data-steps           the prices of its category's first, second … ticket. The last applies to all further ones.
 //       data-replaces        the number is of ticked seats, which otherwise have these steps
+//       data-set             the number is of sets with so many tickets
 //       data-named           it is a named price, which no discount lowers
 //     [data-discount]        the discount of the buyer's code, in JSON. #reduction names what it takes off the ticked seats.
 //     [data-steps-of=ID]     data-amounts has the steps of a category on the map
@@ -28,8 +29,11 @@ const numberInputs = (within) => [.../** @type {NodeListOf<HTMLInputElement>} */
 /** @param {HTMLInputElement} input */
 const countOf = (input) => (input.type === "checkbox" ? Number(input.checked) : Math.min(100, Math.max(0, Math.trunc(input.valueAsNumber) || 0)));
 
+/** @param {HTMLInputElement} input */
+const ticketsOf = (input) => countOf(input) * Number(seatData(input, "set") || 1);
+
 /** @param {Element} offer */
-const partyOf = (offer) => numberInputs(offer).reduce((sum, input) => sum + countOf(input), 0);
+const partyOf = (offer) => numberInputs(offer).reduce((sum, input) => sum + ticketsOf(input), 0);
 
 /**
  * Formats an amount in minor units as the server does.
@@ -145,11 +149,11 @@ function totalWords(form) {
   for (const [at, { steps, isNamed }] of listSeats(form, ticked).entries()) add(ticked[at], steps, 1, isNamed);
   let [tickets, addOns] = [ticked.length, 0];
   for (const input of numberInputs(form).filter((input) => !(ticked.length && input.closest(".seated")))) {
-    add(input, seatData(input, "steps") || seatData(input, "minor"), countOf(input), input.closest("[data-named]") !== null);
+    add(input, seatData(input, "steps") || seatData(input, "minor"), ticketsOf(input), input.closest("[data-named]") !== null);
     const replaced = seatData(input, "replaces");
-    if (replaced) add(input, replaced, -countOf(input));
-    else if (input.closest("[data-add-on]")) addOns += countOf(input);
-    else tickets += countOf(input);
+    if (replaced) add(input, replaced, -ticketsOf(input));
+    else if (input.closest("[data-add-on]")) addOns += ticketsOf(input);
+    else tickets += ticketsOf(input);
   }
   const priced = [...counts].flatMap(([key, length]) => {
     const [category, steps, isNamed] = key.split("|");

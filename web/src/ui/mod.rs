@@ -6,6 +6,7 @@ pub mod brand;
 pub mod cache;
 pub mod chrome;
 pub mod contacts;
+pub mod day;
 pub mod downloads;
 pub mod form;
 pub mod held;

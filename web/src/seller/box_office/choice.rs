@@ -5,16 +5,19 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::client::error::PageError;
+use crate::shop::shows::times::TIME;
 use crate::ui::form::Form;
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::steps::{self, Step, Steps};
-use crate::ui::views::{Category, NamedPrice, Show};
+use crate::ui::views::{Category, NamedPrice, Show, set_label};
 use crate::ui::when::{Moment, MomentExt};
 
 /// The form has a field `count:KEY` for the number of tickets at each price, and `price:KEY` for the amount that it shows.
 /// A key is `CATEGORY:NAME`. The current price has an empty name, and the standard price, if it differs, only `CATEGORY`.
 const COUNT: &str = "count:";
 const PRICE: &str = "price:";
+/// The field `set:KEY` has the number of tickets in a set. The count of that key is then of sets.
+const SET: &str = "set:";
 /// The fields of the seats that are ticked on the map, and of the proposed ones. Their values are `TICKET:CATEGORY`.
 const SEATS: [&str; 2] = ["seat", "ticket"];
 
@@ -34,6 +37,7 @@ pub struct Offer {
     pub is_add_on: bool,
     pub is_sold_out: bool,
     pub minor: u64,
+    pub set_of: Option<u32>,
     /// Present for a current price that is not the standard one.
     pub steps: Option<Steps>,
     /// The [amounts](steps::amounts) of its category's next tickets.
@@ -59,7 +63,11 @@ impl Offer {
             }
             for named in category.prices.iter().filter(|named| !named.is_step() && is_open(named, now_ms)) {
                 let key = format!("{}:{}", category.id, named.name);
-                offers.push(Offer::new(show, category, (key, &named.name), &named.price, named.left));
+                let mut offer = Offer::new(show, category, (key, &named.name), &named.price, named.left);
+                if let Some(set) = set_label(show, named) {
+                    offer.details = offer.details.replacen(&show.price(&named.price), &set, 1);
+                }
+                offers.push(Offer { set_of: named.set_of, ..offer });
             }
         }
         offers
@@ -99,6 +107,7 @@ impl Offer {
             is_add_on: category.is_add_on(),
             is_sold_out: left == 0,
             minor: price.minor(show.currency).unwrap_or_default(),
+            set_of: None,
             steps: None,
             current_amounts: steps::amounts(show, category),
         }
@@ -111,6 +120,10 @@ impl Offer {
 
     pub fn count_field(&self) -> String {
         format!("{COUNT}{}", self.key)
+    }
+
+    pub fn set_field(&self) -> String {
+        format!("{SET}{}", self.key)
     }
 
     pub fn price_field(&self) -> String {
@@ -132,12 +145,13 @@ fn price_name_of(key: &str) -> Option<&str> {
     key.split_once(':').map(|(_, name)| name)
 }
 
-/// Returns the category, the key and the number of each count above 0.
+/// Returns the category, the key and the number of tickets of each count above 0.
 pub fn counts(form: &Form) -> Result<Vec<(&str, &str, usize)>, PageError> {
     let mut counts = Vec::new();
     for (field, value) in form.fields().iter().filter(|(_, value)| !value.trim().is_empty()) {
         let Some(key) = field.strip_prefix(COUNT) else { continue };
-        match value.trim().parse::<usize>() {
+        let size = form.get(&format!("{SET}{key}")).parse().unwrap_or(1);
+        match value.trim().parse::<usize>().map(|count| count.saturating_mul(size)) {
             Ok(0) => {}
             Ok(count) => counts.push((category_of(key), key, count)),
             Err(_) => return Err(PageError::bad("invalid", "Enter the number of tickets as a whole number")),
@@ -173,7 +187,7 @@ fn priced(form: &Form, key: &str, count: usize, seats: Option<&[&str]>) -> Vec<V
 
 /// Returns the numbers and the buyer's details in a form or a query, which stay when staff go to the map or leave it.
 pub fn typed(fields: &[(String, String)]) -> Vec<(String, String)> {
-    let is_typed = |name: &str| name.starts_with(COUNT) || ["name", "email", "code", "payBy"].contains(&name);
+    let is_typed = |name: &str| name.starts_with(COUNT) || ["name", "email", "code", "payBy", TIME].contains(&name);
     fields.iter().filter(|(name, value)| is_typed(name) && !value.is_empty()).cloned().collect()
 }
 

@@ -16,11 +16,13 @@ use super::choice::{self, Offer};
 use super::proposal::{self, Proposed};
 use super::shows::read_show;
 
-use crate::client::api::{encoded, query};
+use crate::client::api::{encoded, parameter, query};
 use crate::client::error::PageError;
 use crate::seller::organiser::bank_account;
 use crate::shop::shows::map::SeatMap;
+use crate::shop::shows::month::Month;
 use crate::shop::shows::staff_seats::{self, StaffSeats};
+use crate::shop::shows::times::{TIME, Times};
 use crate::shop::shows::view::View;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
@@ -68,6 +70,9 @@ struct CounterPage {
     /// Present if staff choose seats, and not a number of tickets.
     map: Option<SeatMap>,
     offers: Vec<Offer>,
+    /// The other days, with timed entry.
+    month: Option<Month>,
+    times: Times,
     /// The seats for the numbers that were sent. With them, the page only asks for the method.
     proposed: Option<Vec<Proposed>>,
     sale: Option<Sale>,
@@ -98,7 +103,11 @@ impl CounterPage {
         let is_beside =
             |map: &SeatMap, it: &Category| map.has_category(&it.id.to_string()) || (!it.seated && visit.is_raised);
         let categories = show.categories().iter().filter(|it| map.as_ref().is_none_or(|map| is_beside(map, it)));
-        let offers = Offer::all(&show, categories, visit.now_ms());
+        let times = Times::for_counter(&show, &chosen_time(visit));
+        let offers = Offer::all(&show, categories.filter(|it| times.offers(&show, it)), visit.now_ms());
+        let here = format!("/sell{}/box-office", show.path());
+        let has_days = show.is_timed() && show.other_dates != Some(false);
+        let month = if has_days { Month::read(visit, &show, &here, ["/sell", "/box-office"]).await.ok() } else { None };
         let account = bank_account::of_workplace(visit).await;
         let takes_transfers =
             account.permitted && account.iban.is_some() && bank_transfers::has_time_to_pay(visit, &show);
@@ -109,6 +118,8 @@ impl CounterPage {
             show,
             map,
             offers,
+            month,
+            times,
             sale,
             proposed: None,
             applied: String::new(),
@@ -176,6 +187,12 @@ impl CounterPage {
     fn count_of(&self, offer: &Offer) -> &str {
         self.form_state.value(&offer.count_field())
     }
+}
+
+/// Returns the time of entry in the form that was sent, or in the URL.
+fn chosen_time(visit: &Visit) -> String {
+    let sent = visit.sent.get().and_then(|fields| fields.iter().find(|(name, _)| name == TIME));
+    sent.map_or_else(|| parameter(&visit.path.parse::<Uri>().unwrap_or_default(), TIME), |(_, id)| id.clone())
 }
 
 /// Returns the part of the map that a query or a form asks for. Its links keep what was typed.
@@ -252,7 +269,8 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
         Ok(response) => {
             let order = response.json::<Order>()?.id.to_string();
             let again = if response.headers.contains_key(IDEMPOTENCY_REPLAYED) { "true" } else { "" };
-            Ok(go(&format!("/sell{path}/box-office{}", query(&[("issued", &order), ("again", again)]))))
+            let asked = query(&[("issued", order.as_str()), ("again", again), (TIME, form.get(TIME))]);
+            Ok(go(&format!("/sell{path}/box-office{asked}")))
         }
         Err(error) if error.code() == "no_adjacent_seats" => {
             with_proposal(&visit, &id, &form, "That many seats are not free side by side. Nothing was issued yet.")

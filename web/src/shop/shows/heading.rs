@@ -61,8 +61,9 @@ impl Heading {
             card: Card::of(show),
             has_more_dates: false,
         };
-        // The page works without the other dates.
+        // The page works without the other dates. With timed entry, it has them in a calendar.
         if show.other_dates != Some(false)
+            && (!show.is_timed() || show.is_cancelled())
             && let Ok((mut dates, next)) = dates::coming(visit, show, DATES, "").await
         {
             dates.retain(|date| date.id != show.id);

@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use axum::extract::Query;
 use http::Uri;
 
-use super::kinds::{field_of, quantity_of};
+use super::kinds::{field_of, quantity_of, set_size};
 use super::seat_prices::PRICE;
+use super::times::TIME;
 use super::unpaid;
 use super::view::View;
 use crate::ui::form::{Form, FormState};
@@ -56,7 +57,9 @@ impl KeptChoice {
                 fields.push((format!("{PRICE}{}", line.id), price));
             }
         }
-        fields.extend(numbers.into_iter().map(|(field, number)| (field, number.to_string())));
+        fields.extend(
+            numbers.into_iter().map(|(field, tickets)| (field.clone(), (tickets / set_size(&field)).to_string())),
+        );
         KeptChoice(fields)
     }
 
@@ -71,6 +74,17 @@ impl KeptChoice {
     /// Returns the number of tickets that it asks for in a category.
     pub fn quantity_in(&self, category: &str) -> usize {
         quantity_of(&self.0, category)
+    }
+
+    /// Returns the id of the slot that it names, or in which it has tickets. May be empty.
+    pub fn time(&self, show: &Show) -> String {
+        let named = self.0.iter().find(|(name, _)| name == TIME).map(|(_, id)| id.clone());
+        let used = || show.slots().iter().map(|slot| slot.id.to_string()).find(|id| self.quantity_in(id) > 0);
+        named.or_else(used).unwrap_or_default()
+    }
+
+    pub fn has_no_tickets(&self) -> bool {
+        self.0.iter().all(|(name, _)| name == TIME)
     }
 
     /// Returns the path of a show's page with this choice, for a party of `tickets`.

@@ -14,7 +14,7 @@ use crate::shop::placing::{self, Placed};
 use crate::ui::form::Form;
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::steps::amounts;
-use crate::ui::views::{Category, NamedPrice, Show, discounted_prices};
+use crate::ui::views::{Category, NamedPrice, Show, discounted_prices, set_label};
 use crate::ui::visit::Visit;
 
 /// The largest party that the ledger seats together.
@@ -22,6 +22,8 @@ pub const PARTY_MAX: usize = holdfast_ledger::limits::PARTY_MAX;
 /// These start the names of the fields with the number of tickets at a standard price, and at a named one.
 pub const STANDARD: &str = "standard-";
 pub const NAMED: &str = "named-";
+/// Precedes the number of tickets in a set, at the end of the name of a field that counts sets.
+const SET_OF: &str = "-of";
 /// Starts the name of the field with a category's [`fingerprint`], in a form that has a number for each kind.
 const SEEN: &str = "seen-";
 /// The field with the prices that a discount gave when the form was shown.
@@ -32,11 +34,16 @@ pub const PRICE_CHANGED: &str = "event-price-changed-meanwhile-nothing";
 
 /// One price of a category.
 pub struct Kind {
-    /// The field with its number of tickets.
+    /// The field with its number of tickets, or of sets.
     pub field: String,
     /// Empty for the standard price.
     pub name: String,
+    /// That of one ticket, also in a set.
     pub price: String,
+    /// The number of tickets in a set; otherwise 1.
+    pub size: usize,
+    /// `€30.00 for 4 people`. Empty unless it is a set.
+    pub set_price: String,
     /// The price with the buyer's code. Empty unless that lowers it.
     pub discounted: String,
     /// The price for a form.
@@ -105,6 +112,8 @@ pub fn steps_note(show: &Show, category: &Category) -> String {
 impl Kind {
     fn new(show: &Show, field: String, price: &Amount) -> Kind {
         Kind {
+            size: set_size(&field),
+            set_price: String::new(),
             field,
             name: String::new(),
             price: show.price(price),
@@ -127,6 +136,7 @@ impl Kind {
         let named = named.filter(|(_, named)| named.closed != Some(PriceClosed::Ended) || named.needs_code());
         let named = named.map(|(number, named)| Kind {
             name: named.name.to_string(),
+            set_price: set_label(show, named).unwrap_or_default(),
             note: note(show, named),
             most: if named.closed.is_some() { 0 } else { named.left.map_or(PARTY_MAX, |left| left as usize) },
             is_for_all: !named.is_concession() && (named.needs_code() || minor(show, &named.price) > 0),
@@ -171,7 +181,17 @@ pub fn standard_field(category: &Category) -> String {
 fn named_field(category: &Category, at: usize) -> String {
     let rank = |at: usize| (category.prices[at].needs_code, at);
     let number = (0..category.prices.len()).filter(|other| rank(*other) < rank(at)).count();
-    format!("{NAMED}{}-{number}", category.id)
+    let set = category.prices[at].set_of.map(|size| format!("{SET_OF}{size}")).unwrap_or_default();
+    format!("{NAMED}{}-{number}{set}", category.id)
+}
+
+/// Returns the number of tickets for which a 1 in a field stands.
+pub fn set_size(field: &str) -> usize {
+    field.rsplit_once(SET_OF).and_then(|(_, size)| size.parse().ok()).unwrap_or(1).max(1)
+}
+
+fn tickets_in(field: &str, value: &str) -> usize {
+    value.trim().parse::<usize>().unwrap_or_default().saturating_mul(set_size(field))
 }
 
 /// Returns the field of the price at a position among a category's named ones, or of its current price.
@@ -226,7 +246,7 @@ pub fn quantity_of(fields: &[(String, String)], category: &str) -> usize {
         name.strip_prefix(STANDARD).or(name.strip_prefix(NAMED)).is_some_and(|id| id.starts_with(category))
     };
     let kinds = fields.iter().filter(|(name, _)| is_kind(name));
-    kinds.filter_map(|(_, count)| count.trim().parse().ok()).fold(0, usize::saturating_add)
+    kinds.map(|(field, value)| tickets_in(field, value)).fold(0, usize::saturating_add)
 }
 
 pub fn category_id(form: &Form) -> &str {
@@ -236,7 +256,7 @@ pub fn category_id(form: &Form) -> &str {
 /// Returns the element of `parties` for a category, or `None` if the form has no tickets in it. The second value
 /// tells whether the party passes the limit of the current step.
 fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value, bool)>, PageError> {
-    let count = |field: &str| form.get(field).parse::<usize>().unwrap_or_default().min(PARTY_MAX + 1);
+    let count = |field: &str| tickets_in(field, form.get(field)).min(PARTY_MAX + 1);
     let mut named: Vec<&NamedPrice> = Vec::new();
     for (number, price) in category.prices.iter().enumerate() {
         named.extend(std::iter::repeat_n(price, count(&named_field(category, number))));

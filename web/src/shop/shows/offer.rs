@@ -72,9 +72,9 @@ impl Offer {
         if kind.name.is_empty() { self.name.clone() } else { format!("{}, {}", self.name, kind.name) }
     }
 
-    /// Returns how many tickets of a kind one order can have.
+    /// Returns how many tickets or sets of a kind one order can have.
     pub fn most(&self, show: &Show, kind: &Kind) -> usize {
-        self.add_on_max.unwrap_or(party_max(show)).min(self.largest).min(kind.most)
+        self.add_on_max.unwrap_or(party_max(show)).min(self.largest).min(kind.most) / kind.size
     }
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[SeatOffer]) -> Offer {
@@ -84,10 +84,15 @@ impl Offer {
         let place = best.map(|best| best.label(if best.section == category.name { "" } else { &best.section }));
         let limit = category.buyer_limit.map_or(PARTY_MAX, |limit| PARTY_MAX.min(limit as usize));
         let add_on_max = category.is_add_on().then_some(limit);
+        // A slot is usually named by its time.
+        let (name, entry) = match &category.entry {
+            Some(entry) if entry.from == category.name => (entry.sentence(), None),
+            entry => (category.name.to_string(), entry.as_ref().map(|entry| entry.sentence())),
+        };
         Offer {
             id: category.id.to_string(),
             value: fingerprint(show, category),
-            name: category.name.to_string(),
+            name,
 
             is_seated: category.seated,
             place: place.unwrap_or_default(),
@@ -107,7 +112,7 @@ impl Offer {
             by_name_only: category.by_name_only.is_some(),
             days: match &category.sale_ends_at {
                 Some(end) if !category.has_ended() => sale_end(show, end),
-                _ => show.days_label(category),
+                _ => entry.unwrap_or_else(|| show.days_label(category)),
             },
             add_on_max,
             is_add_on: category.is_add_on(),

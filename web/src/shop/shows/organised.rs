@@ -10,14 +10,17 @@ use serde_json::json;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::code::{BuyersShow, Code};
+use super::dates;
 use super::heading::{Heading, quantities};
 use super::kept::KeptChoice;
 use super::kinds::{Kind, PRICE_CHANGED, category_id, choice, party_max, quantity};
 use super::map::SeatMap;
+use super::month::Month;
 use super::offer::{Offer, best_seats};
 use super::refusal;
 use super::seat_map;
 use super::seat_prices::SeatPrices;
+use super::times::Times;
 use super::unpaid::{self, Released};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
@@ -39,6 +42,9 @@ pub struct OrganisedPage {
     wanted: usize,
     offers: Vec<Offer>,
     code: Code,
+    /// The other days, with timed entry.
+    month: Option<Month>,
+    times: Times,
 
     seat_prices: SeatPrices,
     map: Option<SeatMap>,
@@ -74,7 +80,7 @@ impl OrganisedPage {
     fn count(&self, offer: &Offer, kind: &Kind) -> usize {
         let tickets = self.offers.iter().filter(|offer| !offer.is_add_on);
         let lines = tickets.flat_map(|offer| offer.kinds.iter().filter(|kind| self.most(offer, kind) > 0));
-        let is_new = self.alert.is_empty() && self.kept.0.is_empty();
+        let is_new = self.alert.is_empty() && self.kept.has_no_tickets();
         let is_single = lines.count() == 1 && kind.is_for_all && self.is_chosen(offer) && is_new;
         let default = if is_single { self.wanted } else { 0 };
         self.form_state.value(&kind.field).parse().unwrap_or(default).min(self.most(offer, kind))
@@ -142,6 +148,13 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
     let BuyersShow { mut show, code } = read;
     unpaid::free_own(visit, &mut show);
     let kept = KeptChoice::read(visit, &show);
+    let times = Times::for_buyer(&show, &kept.time(&show), visit.now_ms());
+    if show.is_timed() {
+        show.categories = Some(show.categories().iter().filter(|it| times.offers(&show, it)).cloned().collect());
+    }
+    // The page works without the other days.
+    let has_days = show.is_timed() && show.other_dates != Some(false) && !show.is_draft() && !show.is_cancelled();
+    let month = if has_days { dates::month(visit, &show, &code.valid).await.ok() } else { None };
     let admitting = || show.categories().iter().filter(|category| !category.is_add_on());
     let is_for_one = show.discount.as_ref().is_some_and(|discount| discount.left == Some(1))
         || admitting().map(|category| category.largest_group).max() == Some(1)
@@ -178,6 +191,8 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
         chosen: first.map(|offer| offer.id.clone()).unwrap_or_default(),
         offers,
         code,
+        month,
+        times,
 
         seat_prices,
         map,

@@ -9,6 +9,7 @@ use serde::Deserialize;
 use super::groups::lines_of;
 use super::kinds::is_number;
 use super::seat_prices::PRICE;
+use super::times::TIME;
 use crate::client::api::encoded;
 use crate::ui::form::Form;
 use crate::ui::visit::go;
@@ -23,7 +24,8 @@ pub struct View {
     pub section: Option<String>,
     /// Counts the pages of a very large section, or of very many sections, from 0.
     pub part: usize,
-    /// The fields of the order form with the ticked seats, their prices, and the numbers of other tickets.
+    /// The fields of the order form with the ticked seats, their prices, the time of entry and the numbers of other
+    /// tickets.
     pub choice: Vec<(String, String)>,
 }
 
@@ -33,7 +35,8 @@ impl From<Vec<(String, String)>> for View {
         let (section, part) = (value("section"), value("part").and_then(|part| part.parse().ok()).unwrap_or(0));
         let is_choice = |(name, value): &(String, String)| {
             let is_counted = is_number(name) && value.trim().parse::<usize>().is_ok_and(|number| number > 0);
-            (name == "seat" || name.starts_with(PRICE) || is_counted) && name.len() + value.len() <= VALUE_BYTES_MAX
+            let is_known = name == "seat" || name == TIME || name.starts_with(PRICE) || is_counted;
+            is_known && name.len() + value.len() <= VALUE_BYTES_MAX
         };
         View { section, part, choice: fields.into_iter().filter(is_choice).take(3 * ORDER_TICKETS_MAX).collect() }
     }

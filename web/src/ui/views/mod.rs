@@ -14,7 +14,9 @@ pub use holdfast_model::counts::Counts;
 pub use listing::{Listing, merged_into, quantities_label};
 pub use order::{Line, Order, Payment, Unchanged};
 pub use seat::{Seat, event_page};
-pub use show::{Category, Closed, NamedPrice, Show, ShowList, Waiting, discount_json, discounted_prices};
+pub use show::{
+    Category, Closed, NamedPrice, Show, ShowList, Waiting, discount_json, discounted_prices, price_label, set_label,
+};
 pub use ticket::Ticket;
 
 use holdfast_model::line::PlaceView;

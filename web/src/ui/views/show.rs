@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_language::t;
 use holdfast_model::prices::NamedPriceView;
 use holdfast_model::shows::{CategoryView, PartyView, SaleClosed, ShowView};
 use serde_json::json;
@@ -44,6 +45,17 @@ impl ShowList {
         let response = read_or_stale(api, "/api/shows", pairs).await?;
         Ok(ShowList { shows: response.json()?, next: response.next_cursor() })
     }
+}
+
+/// Returns the price of a whole set: `€30.00 for 4 people`. `None` for any other price.
+pub fn set_label(show: &Show, named: &NamedPrice) -> Option<String> {
+    let (total, count) = named.set_price.zip(named.set_of)?;
+    Some(t!("event-set-price-for-people", price = show.price(&total), count))
+}
+
+/// Returns a named price as its organiser has entered it.
+pub fn price_label(show: &Show, named: &NamedPrice) -> String {
+    set_label(show, named).unwrap_or_else(|| show.price(&named.price))
 }
 
 /// Returns each category's price with the visitor's code, so that a change since the buyer saw them is noticed.
