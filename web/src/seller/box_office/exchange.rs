@@ -12,8 +12,9 @@ use super::choice::chosen_seats;
 use super::order_path::{Ids, path};
 use super::shows::read_show;
 use crate::client::error::PageError;
-use crate::seller::selling::all_dates::coming_dates;
+use crate::seller::selling::date_list::DateList;
 use crate::shop::shows::map::SeatMap;
+use crate::shop::shows::month::selling_from_ms;
 use crate::shop::shows::staff_seats::{self, StaffSeats};
 use crate::shop::shows::view::View;
 use crate::ui::back_office;
@@ -22,6 +23,9 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Category, Line, Order, Show};
 use crate::ui::visit::{Visit, go};
+
+/// The other dates of one page.
+const DATES: usize = 20;
 
 struct Target {
     /// The id of the new date. Empty for the order's own.
@@ -48,7 +52,7 @@ struct ExchangePage {
     show: Show,
     order: Order,
     /// The other dates that can be chosen.
-    dates: Vec<Show>,
+    list: DateList,
     target: Show,
     map: Option<SeatMap>,
     form_state: FormState,
@@ -60,13 +64,15 @@ impl ExchangePage {
     async fn read(visit: &Visit, ids: &Ids, Target { to, view, old }: Target) -> Result<ExchangePage, PageError> {
         let show = read_show(visit, &ids.0).await?;
         let order: Order = visit.api.get(format!("/api{}", path(ids))).json().await?;
-        let mut dates = coming_dates(visit, &show).await?;
-        dates.retain(|date| !date.is_draft());
-        let target = if dates.iter().any(|date| to.parse() == Ok(date.id)) {
-            read_show(visit, &to).await?
-        } else {
-            show.clone()
+        // A day with timed entry has times left after its start.
+        let from_ms = if show.is_timed() { selling_from_ms(&show, visit.now_ms()) } else { visit.now_ms() };
+        let is_other = |date: &Show| {
+            date.id != show.id && date.production_id == show.production_id && !date.is_draft() && !date.is_cancelled()
         };
+        let mut list = DateList::read(visit, &show, (from_ms, None), DATES).await?;
+        list.dates.retain(is_other);
+        let other = if to.is_empty() { None } else { read_show(visit, &to).await.ok().filter(is_other) };
+        let target = other.unwrap_or_else(|| show.clone());
         let map = match view {
             Some(mut view) => {
                 view.choice.push(("to".into(), target.id.to_string()));
@@ -79,7 +85,7 @@ impl ExchangePage {
         };
         let (chrome, form_state, key) =
             (Chrome::new(visit, back_office::ORDERS), FormState::of_owned(old), fresh_key());
-        Ok(ExchangePage { chrome, show, order, dates, target, map, form_state, key, alert: String::new() })
+        Ok(ExchangePage { chrome, show, order, list, target, map, form_state, key, alert: String::new() })
     }
 
     /// A new form has all tickets ticked.
@@ -112,6 +118,13 @@ impl ExchangePage {
             }
             None => refusal_message(error),
         }
+    }
+
+    /// Returns the categories of the new date, with its open times in their order.
+    fn categories(&self) -> Vec<&Category> {
+        let mut categories = Vec::from_iter(self.target.categories().iter().filter(|it| !it.is_closed()));
+        categories.sort_by_key(|it| it.entry.as_ref().map_or(u32::MAX, |entry| entry.after));
+        categories
     }
 
     fn is_chosen(&self, category: &Category) -> bool {

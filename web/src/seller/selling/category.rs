@@ -7,12 +7,14 @@ use holdfast_intake::price::Price;
 use holdfast_ledger::limits::{CAPACITY_MAX, NAMED_PRICES_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_model::labels::in_one_line;
+use http::Uri;
 use serde_json::{Value, json};
 
 use super::add_on;
 use super::all_dates::{self, AllDates};
+use super::all_times;
 use super::days::{self, DAYS};
-use super::price_rows::{PREVIOUS, PriceRow, name_fields};
+use super::price_rows::{PREVIOUS, PriceRow, name_fields, named_prices};
 use super::show::{own, saved_for};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
@@ -22,7 +24,7 @@ use crate::ui::money::Grouped;
 use crate::ui::money::{self, AmountExt};
 use crate::ui::price;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Category, Show};
+use crate::ui::views::{Category, Show, price_label};
 use crate::ui::visit::Visit;
 
 /// Empty rows for additional named prices.
@@ -66,6 +68,10 @@ impl CategoryPage {
         })
     }
 
+    fn is_slot(&self) -> bool {
+        self.category.as_ref().is_some_and(|category| category.entry.is_some())
+    }
+
     fn price_hint(&self) -> String {
         format!(
             "In {}, all in; 0 for free tickets. Tickets that are held or sold keep their price.",
@@ -96,7 +102,7 @@ impl CategoryPage {
         let saved = row.saved(&self.form_state, self.category.as_ref()).filter(|_| !self.form_state.is_refused());
         match saved.zip(self.category.as_ref()) {
             Some((named, category)) => {
-                in_one_line(&[self.show.price(&named.price), self.show.rule_label(category, named)])
+                in_one_line(&[price_label(&self.show, named), self.show.rule_label(category, named)])
             }
             None => self.form_state.value(&row.price).into(),
         }
@@ -165,23 +171,11 @@ pub fn quantity_in(form: &Form, field: &str) -> Result<u32, PageError> {
 }
 
 fn body_of(form: &Form, show: &Show, category: Option<&Category>) -> Result<Value, PageError> {
-    let currency = show.currency;
-    let amount = |field: &str| price_in(form, field, currency).map(|price| price.plain());
-    let mut prices = Vec::new();
-    for row in PriceRow::all() {
-        let is_new = form.get(&row.previous).is_empty();
-        if form.get(&row.name).is_empty() && (row.is_filled(form) || is_new && row.has_rules(&form.form_state())) {
-            return Err(PageError::field(&row.name, "required", "Name this price, such as Reduced"));
-        }
-        if row.is_filled(form) {
-            let limit = (!form.get(&row.limit).is_empty()).then(|| quantity_in(form, &row.limit)).transpose()?;
-            prices.push(row.body(form, (show, category), &amount(&row.price)?, limit)?);
-        }
-    }
+    let prices = named_prices(form, show, category)?;
+    let price = price_in(form, "price", show.currency)?.plain();
     // A new category that does not ask for it gets the default for its name.
     let by_name_only = Some(!form.get("byNameOnly").is_empty()).filter(|is_ticked| *is_ticked || category.is_some());
-    let mut body =
-        json!({ "name": form.get("name"), "price": amount("price")?, "prices": prices, "byNameOnly": by_name_only });
+    let mut body = json!({ "name": form.get("name"), "price": price, "prices": prices, "byNameOnly": by_name_only });
     body["codeOnly"] = json!(!form.get("codeOnly").is_empty());
     body["taxRate"] = json!(Some(form.get("taxRate")).filter(|rate| !rate.is_empty()).unwrap_or("0"));
     if form.get("kind") != "seated" {
@@ -201,7 +195,8 @@ fn checked_body(edits: &Edits, show: &Show, category: Option<&Category>) -> Resu
         false => days::label(name, value),
     })?;
     let body = body_of(&edits.form, show, category)?;
-    edits.form.ask(PriceRow::all().filter_map(|row| above_standard(edits, show, [&row.price, "price"])))?;
+    let single = PriceRow::all().filter(|row| !row.is_set(&edits.form));
+    edits.form.ask(single.filter_map(|row| above_standard(edits, show, [&row.price, "price"])))?;
     Ok(body)
 }
 
@@ -210,18 +205,26 @@ async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form)
     let edits = form.edits(&category.as_ref().map(|it| form_state_of(&show, it, form)).unwrap_or_default());
     let form = &edits.form;
     let (path, dates) = (format!("/api{}/categories", show.path()), all_dates::query(form));
+    let mut responses = Vec::new();
     let saved = match (checked_body(&edits, &show, category.as_ref()), &category) {
         (_, Some(category)) if form.get("do") == "delete" => {
             visit.api.delete(format!("{path}/{}{dates}", category.id)).send().await
         }
-        (Ok(body), Some(category)) => {
-            visit.api.put(format!("{path}/{}{dates}", category.id), body).matching(category.version).send().await
-        }
+        (Ok(body), Some(category)) => match all_times::apply(visit, (&show, category), &edits, &body).await {
+            Ok(others) => {
+                responses = others;
+                visit.api.put(format!("{path}/{}{dates}", category.id), body).matching(category.version).send().await
+            }
+            Err(error) => Err(error),
+        },
         (Ok(body), None) => visit.api.post(format!("{path}{dates}"), body).once(form.get("key")).send().await,
         (Err(error), _) => Err(error),
     };
     let mut error = match saved {
-        Ok(response) => return Ok(saved_for(&show.id.to_string(), form, &[response])),
+        Ok(response) => {
+            responses.push(response);
+            return Ok(saved_for(&show.id.to_string(), form, &responses));
+        }
         Err(error) if error.is_correctable() => error,
         Err(error) => return Err(error),
     };
@@ -256,10 +259,13 @@ pub async fn create(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     put(&visit, own(&visit, &id).await?, None, &form).await
 }
 
-/// `GET /sell/shows/{id}/categories/{category}/edit`
-pub async fn edit(visit: Visit, Path((show, id)): Path<(String, String)>) -> Result<Response, PageError> {
+/// `GET /sell/shows/{id}/categories/{category}/edit`. With `times=all`, "Apply to all times" is ticked.
+pub async fn edit(visit: Visit, Path((show, id)): Path<(String, String)>, uri: Uri) -> Result<Response, PageError> {
     let (show, category) = own_category(&visit, &show, &id).await?;
-    let form_state = form_state_of(&show, &category, &Form::default());
+    let mut form_state = form_state_of(&show, &category, &Form::default());
+    if uri.query() == Some("times=all") {
+        form_state.fill_in("allTimes", "yes");
+    }
     ok(&CategoryPage::new(&visit, show, Some(category), form_state, None).await?)
 }
 

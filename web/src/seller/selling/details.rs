@@ -203,6 +203,14 @@ impl Details {
         later
     }
 
+    /// Returns the body that creates another date with these saved details.
+    pub fn as_new_date(&self) -> Details {
+        let rules = [LIMIT, CAPACITY, VERIFIED, ASKS_NAME, TAX_RATE, bank_terms::OFFERED, "resaleAllowed", "questions"];
+        let others = ["productionId", "currency", "timeZone"];
+        let names = [&TEXTS[..], &TIMES, &DEADLINES.map(|deadline| deadline.member), &rules, &others].concat();
+        Details(names.into_iter().filter_map(|name| Some((name, self.0.get(name)?.clone()))).collect())
+    }
+
     /// Returns the details with which the form of the next event in the same hall starts.
     pub fn for_next_event(mut self) -> Details {
         for name in ["name", "description", SALE_STARTS] {

@@ -2,10 +2,12 @@
 
 mod add_on;
 pub mod all_dates;
+mod all_times;
 mod bank_terms;
 mod category;
 mod change;
 mod chart;
+pub mod date_list;
 mod days;
 mod deadline;
 mod default_names;
@@ -37,6 +39,8 @@ mod snippets;
 mod stats;
 mod tasks;
 pub mod ticket_form;
+mod time_plan;
+mod times;
 mod venue_map;
 
 use askama::Template;
@@ -72,6 +76,10 @@ pub fn show_routes() -> PageRoutes {
         .form("/sell/shows/new", "", Load::Exempt, new_show::create)
         .page("/sell/shows/{id}", Load::Exempt, show::overview)
         .page("/sell/shows/{id}/dates", Load::Exempt, production::show)
+        .form("/sell/shows/{id}/dates", "/delete", Load::Exempt, show::delete_ticked)
+        .page("/sell/shows/{id}/weekdays", Load::Exempt, new_show::weekdays::show)
+        .form("/sell/shows/{id}/weekdays", "", Load::Exempt, new_show::weekdays::preview)
+        .form("/sell/shows/{id}/weekdays", "/add", Load::Exempt, new_show::weekdays::add)
         .page("/sell/shows/{id}/embed", Load::Exempt, snippets::show)
         .page("/sell/shows/{id}/stock", Load::Exempt, new_show::stock_step::show)
         .form("/sell/shows/{id}/stock", "", Load::Exempt, new_show::stock_step::save)
@@ -95,6 +103,7 @@ pub fn show_routes() -> PageRoutes {
         .form("/sell/shows/{id}/kept", "/change", Load::Exempt, kept::change)
         .merge(discounts::routes())
         .merge(listing::routes())
+        .merge(times::routes())
         .merge(venue_map::routes())
 }
 

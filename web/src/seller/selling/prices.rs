@@ -63,7 +63,11 @@ fn price_fields(show: &Show) -> Vec<PriceField> {
     let mut fields = Vec::new();
     for category in show.categories() {
         fields.push(field(category, None, &category.price));
-        fields.extend(category.prices.iter().map(|named| field(category, Some(&named.name), &named.price)));
+        for named in &category.prices {
+            let mut own = field(category, Some(&named.name), &named.price);
+            own.label.extend(named.set_of.map(|size| format!(", each of {size} people")));
+            fields.push(own);
+        }
     }
     fields
 }

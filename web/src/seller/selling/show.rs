@@ -29,6 +29,8 @@ use crate::ui::when::MomentExt;
 const KEPT_MAX: usize = 1_000;
 /// The most dates that are named as having kept their own values. The URL has their ids.
 const KEPT_DATES_MAX: usize = 100;
+/// The last step folds a list of more dates away.
+const REVIEWED_MAX: usize = 20;
 /// Begins what was done, if a change of all dates has changed the start of one.
 const OWN_START: &str = "start-";
 
@@ -68,7 +70,7 @@ fn has_tickets(show: &Show) -> bool {
 
 /// Returns whether a date has ended, or has begun and has no end.
 fn is_over(visit: &Visit, date: &Show) -> bool {
-    date.ends_at.unwrap_or(date.starts_at).ms().is_some_and(|ms| ms <= visit.now_ms())
+    date.ends_at.or(date.last_entry_ends_at).unwrap_or(date.starts_at).ms().is_some_and(|ms| ms <= visit.now_ms())
 }
 
 async fn count_kept(visit: &Visit, show: &Show) -> String {
@@ -303,17 +305,34 @@ pub async fn publish(visit: Visit, Path(id): Path<String>, form: Form) -> Result
 
 /// `POST /sell/shows/{id}/delete`: deletes the drafts in the field `also`, and then this one.
 pub async fn delete(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    let show = own(&visit, &id).await?;
     let deleted: Vec<&str> = form.get("also").split_whitespace().chain([id.as_str()]).collect();
-    let dates = other_dates(&visit, &show, visit.now_ms()).await?;
-    for date in &deleted {
+    delete_drafts(&visit, &id, &deleted, |left| back(left, "deleted")).await
+}
+
+/// `POST /sell/shows/{id}/dates/delete`: deletes the ticked drafts.
+pub async fn delete_ticked(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let ticked = form.form_state();
+    let deleted: Vec<&str> = ticked.all("draft").collect();
+    delete_drafts(&visit, &id, &deleted, |left| go(&format!("/sell/shows/{left}/dates"))).await
+}
+
+/// Deletes drafts of a show's production. `lead_to` gets the id of a date that is left.
+async fn delete_drafts(
+    visit: &Visit,
+    id: &str,
+    deleted: &[&str],
+    lead_to: fn(&str) -> Response,
+) -> Result<Response, PageError> {
+    let show = own(visit, id).await?;
+    let dates = other_dates(visit, &show, visit.now_ms()).await?;
+    for date in deleted {
         match visit.api.delete(format!("/api/shows/{}", encoded(date))).uncounted().send().await {
-            Err(error) if error.code() != "show_not_found" => return settled(&visit, date, Err(error), "").await,
+            Err(error) if error.code() != "show_not_found" => return settled(visit, date, Err(error), "").await,
             _ => {}
         }
     }
-    let left = dates.iter().find(|date| !deleted.contains(&date.id.to_string().as_str()));
-    Ok(left.map_or_else(|| go(&visit.named("/sell")), |date| back(&date.id.to_string(), "deleted")))
+    let left = [&show].into_iter().chain(&dates).map(|date| date.id.to_string()).find(|id| !deleted.contains(&&**id));
+    Ok(left.map_or_else(|| go(&visit.named("/sell")), |id| lead_to(&id)))
 }
 
 /// `POST /sell/shows/{id}/picture`

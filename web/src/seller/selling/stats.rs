@@ -80,6 +80,7 @@ impl SalesStats {
             }
         }
         hours.sort_by_cached_key(|hour| hour.from.and_then(|from| from.ms()));
-        Ok(SalesStats { totals, chart: Chart::of(&hours, &dates[0].as_seat().zone()), is_cut })
+        let chart = dates.first().and_then(|first| Chart::of(&hours, &first.as_seat().zone()));
+        Ok(SalesStats { totals, chart, is_cut })
     }
 }

@@ -63,3 +63,18 @@ async fn a_date_of_a_long_run_says_that_it_has_more() {
     office.get(&here).await.has("Only the next ones are listed").has(">All dates<");
     office.get(&format!("{here}/edit")).await.has("This one and all others");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_table_of_a_long_run_has_pages_and_begins_at_any_day() {
+    let (office, organiser) = Browser::with_client().await;
+    let mut first = date(&organiser, "Hamlet", 0, &Value::Null).await;
+    let production = first.send("GET", "", Value::Null).await.body["productionId"].clone();
+    for number in 1..52 {
+        date(&organiser, "Hamlet", number * 12, &production).await;
+    }
+    let table = format!("/sell/shows/{}/dates", first.id);
+    let page = office.get(&table).await.has("<dt>Free</dt><dd>450</dd>").has("the dates on this page");
+    office.get(&next(&page)).await.has("<dt>Free</dt><dd>18</dd>").has_not("Later dates");
+    office.get(&format!("{table}?from=2099-06-10")).await.has("20 Jun").has_not(" 8 Jun").has_not("Later dates");
+    office.get(&format!("{table}?from=2099-08-01")).await.is(200).has("<dt>Free</dt><dd>0</dd>");
+}

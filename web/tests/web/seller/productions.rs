@@ -113,8 +113,10 @@ async fn buyers_reach_every_date_of_a_long_run() {
     }
     let first = run[0].split('"').nth(1).unwrap();
     visitor.get(first).await.is(200).has(&run[13]).has_not(&run[14]).has(&format!("href=\"{first}/dates\""));
-    let all = visitor.get(&format!("{first}/dates")).await.is(200).has(&run[50]).has_not(&run[1]).has_not(&run[51]);
-    visitor.get(&all.after("rel=\"next\" href=\"")).await.is(200).has(&run[51]).has_not("Later dates");
+    // The run begins on 2 October, and has too many dates for a list.
+    let october = visitor.get(&format!("{first}/dates")).await.is(200).has(&run[29]).has_not(&run[1]).has_not(&run[30]);
+    let november = october.has_not("rel=\"prev\"").after("rel=\"next\" href=\"");
+    visitor.get(&november).await.is(200).has(&run[30]).has(&run[51]).has("rel=\"prev\"").has_not("rel=\"next\"");
 }
 
 #[tokio::test(start_paused = true)]

@@ -22,10 +22,12 @@ const SINGLE_VALUES: &[&str] = &[
     "operator/webhooks.rs",
     "seller/email_choices.rs",
     "seller/organiser/staff.rs",
+    "seller/selling/all_times.rs",
     "seller/selling/event.rs",
     "seller/selling/mod.rs",
     "seller/selling/new_show/drafts.rs",
     "seller/selling/seller_name.rs",
+    "seller/selling/times.rs",
     "seller/webhooks.rs",
     "shop/orders.rs",
 ];

@@ -11,6 +11,7 @@ use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::seller::selling::details::Details;
 use crate::ui::views::Show;
+use crate::ui::visit::Visit;
 
 /// Everything that a form asks for.
 #[derive(Default)]
@@ -69,6 +70,12 @@ impl Drafts {
         }
         Ok(())
     }
+}
+
+/// Returns the body that gives another date the waiting room of this one.
+pub async fn room_of(visit: &Visit, show: &Show) -> Result<Value, PageError> {
+    let room: Value = visit.api.get(format!("/api{}/room", show.path())).json().await?;
+    Ok(json!({ "mode": room["mode"], "accountsCreatedBefore": room["accountsCreatedBefore"] }))
 }
 
 /// The most seats that one form adds, in all its dates. An account may add as many in a minute.

@@ -9,8 +9,9 @@ pub(super) mod presets;
 mod preview;
 mod stock;
 pub mod stock_step;
+pub mod weekdays;
 
-use self::drafts::{Drafts, check_seats};
+use self::drafts::{Drafts, check_seats, room_of};
 use askama::Template;
 use axum::response::Response;
 use base64::Engine;
@@ -204,7 +205,10 @@ async fn read(
             (!like.categories().is_empty()).then(|| json!({ "fromShowId": like.id, "isOtherEvent": is_new_event }));
         check_seats(like.seats() as usize, dates.len())?;
         let picture = match (picture, &like.picture) {
-            (None, Some(theirs)) if !is_new_event => Some(visit.api.get(&theirs.large).send().await?.bytes().to_vec()),
+            // A date with timed entry shows its production's picture.
+            (None, Some(theirs)) if !is_new_event && !like.is_timed() => {
+                Some(visit.api.get(&theirs.large).send().await?.bytes().to_vec())
+            }
             (own, _) => own,
         };
         let room =
@@ -212,12 +216,6 @@ async fn read(
         return Ok(Some(Drafts { dates, picture, categories: Vec::new(), plan, room }));
     }
     Ok(Some(Drafts { dates, picture, ..Drafts::default() }))
-}
-
-/// Returns the body that gives another date the waiting room of this one.
-async fn room_of(visit: &Visit, show: &Show) -> Result<Value, PageError> {
-    let room: Value = visit.api.get(format!("/api{}/room", show.path())).json().await?;
-    Ok(json!({ "mode": room["mode"], "accountsCreatedBefore": room["accountsCreatedBefore"] }))
 }
 
 /// Returns the picture of this or an earlier submission, checked, and small enough for a page to carry.
