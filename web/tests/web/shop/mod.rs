@@ -24,5 +24,6 @@ mod same_total;
 mod search;
 mod seat_map;
 pub mod shows;
+mod timed_entry;
 mod times;
 mod withheld_email;

@@ -17,6 +17,7 @@ mod festival;
 pub mod gates;
 mod listings;
 mod moving_in;
+mod museum;
 mod office_jobs;
 mod payouts;
 mod prices;
