@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::client::error::PageError;
-use crate::shop::shows::times::TIME;
+use crate::shop::shows::times::{TIME, name_of};
 use crate::ui::form::Form;
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::steps::{self, Step, Steps};
@@ -96,9 +96,9 @@ impl Offer {
             key,
             category_id: category.id.to_string(),
             name: if price_name.is_empty() {
-                category.name.to_string()
+                name_of(category)
             } else {
-                format!("{} ({price_name})", category.name)
+                format!("{} ({price_name})", name_of(category))
             },
             details: format!("{} · {left} left", show.price(price)),
             amount: price.plain(show.currency.code()),

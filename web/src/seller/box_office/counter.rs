@@ -297,6 +297,8 @@ async fn scan_all(visit: &Visit, show: &str, form: &Form) -> Result<(), PageErro
         let body = json!({
             "scanId": format!("{}-{}", form.get("key"), ticket.ticket_id),
             "ticketId": ticket.ticket_id, "orderId": ticket.order_id, "issue": ticket.issue,
+            // Staff who let their own customer in have decided about the time.
+            "anyDay": ticket.seat.admits.entry.is_some(),
         });
         if !visit.api.post(path.clone(), body).uncounted().json::<Scan>().await?.admitted {
             return Err(PageError::bad("not_admitted", "A ticket was not let in. The guest list shows why"));

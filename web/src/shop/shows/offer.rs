@@ -4,6 +4,7 @@ use holdfast_language::t;
 use holdfast_model::seat_maps::SeatOffer;
 
 use super::kinds::{Kind, PARTY_MAX, fingerprint, party_max, standard_field};
+use super::times::name_of;
 use crate::client::api::query;
 use crate::ui::views::{Category, Show};
 use crate::ui::visit::Visit;
@@ -86,7 +87,7 @@ impl Offer {
         let add_on_max = category.is_add_on().then_some(limit);
         // A slot is usually named by its time.
         let (name, entry) = match &category.entry {
-            Some(entry) if entry.from == category.name => (entry.sentence(), None),
+            Some(entry) if entry.from == name_of(category) => (entry.sentence(), None),
             entry => (category.name.to_string(), entry.as_ref().map(|entry| entry.sentence())),
         };
         Offer {

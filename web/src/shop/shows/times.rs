@@ -1,12 +1,19 @@
 //! The times of a day with timed entry. A buyer and the counter choose one first, and then see only its prices.
 
 use holdfast_language::t;
+use holdfast_model::entry::without_clock;
 
 use crate::ui::views::{Category, Show};
 use crate::ui::when::MomentExt;
 
 /// The field with the id of the chosen slot, in queries and forms.
 pub const TIME: &str = "time";
+
+/// Returns a category's name. A slot that is named by a time gets its present one, which a move may have changed.
+pub fn name_of(category: &Category) -> String {
+    let entry = category.entry.as_ref().filter(|_| without_clock(&category.name).is_empty());
+    entry.map_or_else(|| category.name.to_string(), |entry| entry.from.clone())
+}
 
 pub struct Time {
     /// Empty for a closed time.
