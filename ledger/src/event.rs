@@ -147,6 +147,11 @@ pub enum More {
         sets: Vec<Option<u32>>,
         more: Box<More>,
     },
+    /// The fields in `more`, for a season order. Since version 12 of the cluster.
+    Season {
+        season: crate::id::SeasonId,
+        more: Box<More>,
+    },
 }
 
 /// What has happened to a user's payouts or bank account, or to their loose tickets.

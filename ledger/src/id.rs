@@ -192,6 +192,8 @@ typed_id! {
     PayoutId,
     /// The id of an organiser's discount.
     DiscountId,
+    /// The id of a season.
+    SeasonId,
 }
 
 #[cfg(test)]

@@ -52,6 +52,7 @@ mod payout_refusal;
 mod price_refusal;
 mod refund_book;
 mod room_refusal;
+mod season_refusal;
 mod sweep;
 mod takings;
 mod transfer_refusal;

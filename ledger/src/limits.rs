@@ -345,3 +345,12 @@ pub const LANGUAGES_MAX: usize = 32;
 
 /// Nodes that are preferred as the leader.
 pub const PREFERRED_LEADERS_MAX: usize = 16;
+
+/// The maximum number of a season's dates, and that of its prices.
+pub const SEASON_DATES_MAX: usize = 32;
+pub const SEASON_PRICES_MAX: usize = 64;
+pub const SEASON_NAME_CHARS_MAX: usize = 60;
+/// The maximum number of seasons that have one date.
+pub const SEASONS_PER_SHOW_MAX: usize = 8;
+/// The maximum number of cards of a season's seat, with those that were replaced.
+pub const CARDS_PER_SEAT_MAX: usize = 20;

@@ -15,6 +15,7 @@ pub use crate::organiser_refusal::{OrganiserRefusal, ProfileField};
 pub use crate::payout_refusal::PayoutRefusal;
 pub use crate::price_refusal::{PriceRefusal, Unavailable};
 pub use crate::room_refusal::RoomRefusal;
+pub use crate::season_refusal::{NamedSeat, SeasonField, SeasonRefusal};
 pub use crate::transfer_refusal::{Obstacle, TransferRefusal};
 
 /// The decision about a command.
@@ -132,6 +133,10 @@ pub enum Reply {
     Discount {
         organiser: UserId,
         discount: crate::id::DiscountId,
+    },
+    Season {
+        season: crate::id::SeasonId,
+        version: u64,
     },
 }
 
@@ -668,6 +673,7 @@ pub enum Refusal {
     Listing(ListingRefusal),
     /// The organiser has closed the slot.
     SlotClosed,
+    Season(SeasonRefusal),
 }
 
 impl From<ListingRefusal> for Refusal {

@@ -7,7 +7,7 @@
 use crate::id::TicketId;
 use crate::outcome::{
     AnswerRefusal, BankRefusal, Bound, Closed, DiscountRefusal, ListingRefusal, Obstacle, OrganiserRefusal,
-    PayoutRefusal, PriceRefusal, Refusal, RoomRefusal, SegmentFault, TransferRefusal,
+    PayoutRefusal, PriceRefusal, Refusal, RoomRefusal, SeasonRefusal, SegmentFault, TransferRefusal,
 };
 
 macro_rules! refusal_codes {
@@ -400,10 +400,36 @@ refusal_codes! {
     Listing(ListingRefusal::ShowMerged { .. }) => "show_merged", 409, "This event was merged into another",
         "The show was merged into the show `showId`";
     Listing(ListingRefusal::ShowBegun { .. }) => "show_begun", 409, "The show has begun";
+    Season(SeasonRefusal::NotFound) => "season_not_found", 404, "There is no such season";
+    Season(SeasonRefusal::InUse) => "season_in_use", 409,
+        "The season has orders, so its dates are fixed; move or cancel a date, or add a season of one date";
+    Season(SeasonRefusal::Over) => "season_over", 409, "All dates of the season have begun or are cancelled";
+    Season(SeasonRefusal::RoomActive) => "season_room_active", 409,
+        "The season is not on sale while one of its dates has a waiting room";
+    Season(SeasonRefusal::TotalChanged { .. }) => "season_total_changed", 409, "The total has changed",
+        "A price has changed, or a date has begun or is cancelled; see `total`";
+    Season(SeasonRefusal::SeatNotInSeason { .. }) => "seat_not_in_season", 409,
+        "The season does not sell this seat on all its dates";
+    Season(SeasonRefusal::RenewalsOnly { .. }) => "renewals_only", 409, "For now, only holders can renew their seats",
+        "Only renewals are sold before `until`";
+    Season(SeasonRefusal::RenewalOver) => "renewal_over", 409, "The time for renewals has ended";
+    Season(SeasonRefusal::NotRenewable) => "not_renewable", 409,
+        "The order gives no right to one of these seats, or has been renewed for it";
+    Season(SeasonRefusal::Renewable { .. }) => "seat_renewable", 409, "The holder of a seat can still renew it",
+        "The holders of `ticketIds` can still renew them; send those as `overrideRenewals` to take them";
+    Season(SeasonRefusal::RenewableTaken { .. }) => "renewable_seats_taken", 409,
+        "Seats of the holders are held or sold, so they could not renew them",
+        "The `seats` of holders are locked or sold";
+    Season(SeasonRefusal::TooManyTaken { .. }) => "too_many_taken", 409,
+        "The dates have sold too many tickets for a renewal to begin";
+    Season(SeasonRefusal::TooManySeasons { .. }) => "too_many_seasons", 409, "A date would be in too many seasons";
+    Season(SeasonRefusal::TooManyCards { .. }) => "too_many_cards", 409, "This seat has had too many cards";
+    Season(SeasonRefusal::HasDate) => "date_in_season", 409, "Remove this date from its season first";
     NotAsExpected { .. } => "not_as_expected", 409, "The tickets or the amount have changed, so nothing was done",
         "The tickets or the amount differ from `expected`; see `amount` and `ticketCount`";
     Invalid { .. } | InvalidSegment { .. } | StartInPast | Bank(BankRefusal::Invalid(_))
     | Listing(ListingRefusal::Invalid(_))
+    | Season(SeasonRefusal::Invalid(_))
     | Organiser(OrganiserRefusal::InvalidProfile(_))
     | Answer(AnswerRefusal::NotAsked { .. } | AnswerRefusal::InvalidValue { .. } | AnswerRefusal::TooLong)
     | Discount(DiscountRefusal::InvalidPercent | DiscountRefusal::InvalidCodes | DiscountRefusal::InvalidUntil)

@@ -370,6 +370,8 @@ features! {
     /// Loose tickets are listed together, and have a note and a face value. Operators withdraw them, give open shows
     /// pictures, and merge those.
     Listings = 12,
+    /// Seasons, with their orders, cards and renewals.
+    Seasons = 12,
     /// Tills and names are indexed by organiser and discounts by category, and answers and imports are counted.
     OrganiserIndexes = 12,
     /// A standing category is a slot with a time of entry, and a named price is for a set of tickets.

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::sales::CauseView;
+use crate::seasons::SeasonLineView;
 use crate::seat::SeatView;
 
 /// A receipt or a credit note. Its amounts are positive, and never change.
@@ -174,6 +175,8 @@ pub struct BookingLineView {
     pub gross: Price,
     #[serde(flatten)]
     pub seat: SeatView<'static>,
+    /// Present for a line of a season ticket.
+    pub season: Option<SeasonLineView>,
 }
 
 /// The money of one seller that moved in one order at one time. Its amounts are positive.

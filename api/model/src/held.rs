@@ -13,6 +13,7 @@ use utoipa::ToSchema;
 
 use crate::display;
 use crate::line_category::LineCategory;
+use crate::seasons::CardView;
 use crate::seat::SeatView;
 use crate::times::VenueTime;
 use crate::transfers::OfferedTicket;
@@ -96,6 +97,8 @@ pub struct HeldView<'a> {
     pub cannot_resell: Option<Cow<'static, str>>,
     /// The maximum resale price: the price paid, less refunds.
     pub resale_price_max: Option<Price>,
+    /// The season's card that also opens it.
+    pub card: Option<CardView>,
 }
 
 impl<'a> HeldView<'a> {

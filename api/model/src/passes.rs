@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::display;
+use crate::seasons::CardView;
 use crate::seat::SeatView;
 use crate::seen_ticket::SeenTicket;
 
@@ -60,6 +61,8 @@ pub struct PassView<'a> {
     /// The string that is verified at the door.
     pub code: String,
     pub calendar: CalendarKey,
+    /// The season's card that also opens it.
+    pub card: Option<CardView>,
 }
 
 impl<'a> PassView<'a> {

@@ -8,10 +8,12 @@ use holdfast_ledger::money::Currency;
 use holdfast_printing::bank_transfer::{Account, Instructions};
 use holdfast_printing::receipt::{CustomerLine, Line, Receipt};
 
-use crate::amounts::{money, percent};
+use crate::amounts::{money, of_minor, percent};
 use crate::bank_transfers::PaymentRequestView;
 use crate::bookings::{BookingLineView, CustomerLineView, IssuerView, MethodView, RateView, ReceiptKind, ReceiptView};
 use crate::display::days_with_year;
+use crate::labels::in_one_line;
+use crate::season_wording::period;
 
 fn customer_lines(lines: &[CustomerLineView]) -> Vec<CustomerLine> {
     lines.iter().map(|line| CustomerLine { label: line.label.clone(), value: line.value.clone() }).collect()
@@ -19,6 +21,31 @@ fn customer_lines(lines: &[CustomerLineView]) -> Vec<CustomerLine> {
 
 fn date(lines: &[BookingLineView], time: &Rfc3339) -> String {
     lines.first().map(|line| line.seat.at_venue(time).text).unwrap_or_default()
+}
+
+/// Groups the lines of a season's seat that have one tax rate. Any other line is a group of its own.
+fn by_seat(lines: &[BookingLineView]) -> Vec<Vec<&BookingLineView>> {
+    let mut groups: Vec<Vec<&BookingLineView>> = Vec::new();
+    for line in lines {
+        let is_alike = |it: &BookingLineView| it.season == line.season && it.tax_rate == line.tax_rate && !it.resale;
+        match groups.iter_mut().find(|group| line.season.is_some() && !line.resale && is_alike(group[0])) {
+            Some(group) => group.push(line),
+            None => groups.push(vec![line]),
+        }
+    }
+    groups
+}
+
+/// Formats several dates of one seat as one line.
+fn season_line(lines: &[&BookingLineView], currency: Currency) -> Option<Line> {
+    let [first, _, ..] = lines else { return None };
+    let kind = [Some(first.season.as_ref()?.name.clone()), first.category.clone(), first.price_name.clone()];
+    Some(Line {
+        title: Vec::from_iter(kind.into_iter().flatten()).join(", "),
+        details: in_one_line(&[period(lines.iter().map(|line| &line.seat)), first.seat.place()]),
+        rate: percent(&first.tax_rate),
+        gross: of_minor(lines.iter().filter_map(|line| line.gross.minor(currency)).sum(), currency),
+    })
 }
 
 /// Formats the parts that all documents have. `total` is the net amount, the tax and the gross amount.
@@ -62,7 +89,7 @@ fn sale(
         cause: String::new(),
         corrects: String::new(),
         cancels: String::new(),
-        lines: lines.iter().map(line).collect(),
+        lines: by_seat(lines).iter().map(|all| season_line(all, currency).unwrap_or_else(|| line(all[0]))).collect(),
         rates: rates.iter().map(rate).collect(),
         total: total.map(shown),
     }

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::organisers::RoleName;
+use crate::seasons::SeasonNoticeView;
 use crate::seat::SeatView;
 use crate::seen_ticket::SeenTicket;
 
@@ -75,6 +76,8 @@ pub struct AnnouncementView<'a> {
     pub doors_at: Option<Rfc3339>,
     /// Until then, payers who bought before the last move are refunded on request.
     pub refunds_end_at: Option<Rfc3339>,
+    /// Present if it is a message to the holders of a season.
+    pub season: Option<SeasonNoticeView>,
 }
 
 impl AnnouncementView<'_> {

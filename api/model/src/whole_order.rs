@@ -11,6 +11,7 @@ use crate::held::HeldView;
 use crate::orders::OrderView;
 use crate::payments::PaymentView;
 use crate::questions::AnswerView;
+use crate::seasons::RenewalView;
 use crate::shows::ShowView;
 use crate::tickets::ChangeView;
 
@@ -33,7 +34,7 @@ pub struct OrderEmail {
 #[serde(rename_all = "camelCase")]
 pub struct WholeOrder<'a> {
     pub order: OrderView<'a>,
-    /// The show that all its tickets are for.
+    /// The show that all its tickets are for, or the first date of a season ticket.
     pub show: Option<ShowView<'a>>,
     /// Its last payment.
     pub payment: Option<PaymentView<'a>>,
@@ -68,4 +69,7 @@ pub struct WholeOrder<'a> {
     /// Absent if no lock of theirs has expired since their last purchase.
     #[schema(value_type = Option<EntityId>)]
     pub pending_order_id: Option<OrderId>,
+    /// The seasons in which it can be renewed now.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub renewals: Vec<RenewalView>,
 }

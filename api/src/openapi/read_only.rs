@@ -19,8 +19,8 @@ const READ_ONLY: &[(&str, &str)] = &[
         "BuyerEmail",
         "awaitsCapture bankTransfer chargedBack createdAt currency emailRejected exchanged expiresAt expiresInSeconds \
          extensionsLeft externalId fromWaitingList hold id imported issuedBy language mayBeCharged mayRefund method \
-         name otherShowsTotal paymentId reason refundRequest refunded refunds serverTime status ticket tickets total \
-         userId version withheldEmails",
+         name otherShowsTotal paymentId reason refundRequest refunded refunds season serverTime status ticket tickets \
+         total userId version withheldEmails",
     ),
     (
         "CategoryChange",
@@ -55,7 +55,8 @@ const READ_ONLY: &[(&str, &str)] = &[
     (
         "ShowDetails",
         "acceptsCodes bankObstacle categories closed dayTimes discount free hiddenQuestions id keptDates kind lastEntryEndsAt \
-         locked lowestPrice mergedIntoId moved organiserId otherDates own picture resaleOffers sections seller sold status successorId version waitingRoom",
+         locked lowestPrice mergedIntoId moved organiserId otherDates own picture renewalsUntil resaleOffers seasons \
+         sections seller sold status successorId version waitingRoom",
     ),
     ("TicketChange", TICKET),
     (

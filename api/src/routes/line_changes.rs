@@ -31,7 +31,7 @@ impl LineChange {
         if show.is_cancelled() {
             return Ok(Some(LineChange::Cancelled));
         }
-        let Some(moved) = show.move_after(id, order).filter(|moved| state.meta().now_ms < moved.refunds_end_ms) else {
+        let Some(moved) = show.moved.as_ref().filter(|_| show.move_entitles(id, order, state.meta().now_ms)) else {
             return Ok(None);
         };
         let is_held = ticket.holding == Holding::Sold { order: id }

@@ -31,6 +31,7 @@ pub mod refund_requests;
 pub mod refunds;
 pub mod room;
 pub mod sales;
+pub mod seasons;
 pub mod shows;
 pub mod signed_ticket;
 pub mod takings;

@@ -15,6 +15,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::bookings::{BookingLineView, CorrectionView, CustomerLineView, RateView, ReceiptKind, ReceiptView};
 use holdfast_model::days::DaysView;
 use holdfast_model::sales::CauseView;
+use holdfast_model::seasons::SeasonLineView;
 use holdfast_model::seat::SeatView;
 use http::{HeaderMap, StatusCode};
 
@@ -68,9 +69,9 @@ fn seat(Sale { show, details, zone, .. }: Sale, admits: DaysView) -> SeatView<'s
 }
 
 pub(super) fn read_booking_lines(state: &Ledger, record: BookingRecord) -> Result<Vec<BookingLineView>, StoreError> {
-    let BookingRecord { booking, sales, discounts, .. } = record;
+    let BookingRecord { booking, sales, discounts, seasons, .. } = record;
     let mut views = Vec::with_capacity(sales.len());
-    for ((line, (sale, terms)), discount) in booking.lines.iter().zip(sales).zip(discounts) {
+    for (((line, (sale, terms)), discount), season) in booking.lines.iter().zip(sales).zip(discounts).zip(seasons) {
         let [net, tax, gross] = amounts(line.gross_minor, line.tax_minor, booking.currency);
         let admits = days_of_sale(state, line.ticket, &sale)?;
         views.push(BookingLineView {
@@ -85,6 +86,7 @@ pub(super) fn read_booking_lines(state: &Ledger, record: BookingRecord) -> Resul
             tax,
             gross,
             seat: seat(sale, admits),
+            season: season.map(|(name, seat)| SeasonLineView { name, seat: seat as u32 + 1 }),
         });
     }
     Ok(views)

@@ -10,6 +10,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::bank_transfers::{BankOfferView, PaymentRequestView};
 use holdfast_model::bookings::ReceiptView;
 use holdfast_model::questions::AnswerView;
+use holdfast_model::seasons::RenewalView;
 use holdfast_model::tickets::ChangeView;
 use holdfast_model::whole_order::{OrderEmail, WholeOrder};
 use http::StatusCode;
@@ -20,6 +21,7 @@ use super::order_email::read_order_email;
 use super::orders::owned;
 use super::orders::view::order_view;
 use super::payments::{payers_payment_view, payment_view};
+use super::seasons::in_orders::read_renewals;
 use super::shows::Detailed;
 use super::signed_ticket::HeldOrder;
 use super::{answers, history, payments, receipts};
@@ -74,6 +76,7 @@ async fn whole_order(
         payment_request: parts.payment_request,
         card_amount: card_amounts::to_stripe(order.currency, order.total_minor()).unwrap_or(order.total_minor()),
         answers: parts.answers,
+        renewals: parts.renewals,
         pending_order_id: parts.pending_order,
         includes_tax: order.terms.iter().any(|terms| terms.tax_rate != TaxRate::ZERO),
     };
@@ -96,6 +99,7 @@ struct Parts {
     payment_request: Option<PaymentRequestView>,
     answers: Vec<AnswerView>,
     pending_order: Option<OrderId>,
+    renewals: Vec<RenewalView>,
 }
 
 impl Parts {
@@ -105,9 +109,13 @@ impl Parts {
             _ => None,
         };
         let details = OrderDetails::read(state, &[(id, order)])?;
-        let show = details.only_show().map_or(Ok(None), |show| Detailed::read(app, state, show, Some(caller)))?;
+        let show = order.season().map(|season| season.dates[0]).or_else(|| details.only_show());
+        let show = show.map_or(Ok(None), |show| Detailed::read(app, state, show, Some(caller)))?;
         Ok(Parts {
-            bank_offer: show.as_ref().map_or(Ok(None), |show| show.bank_offer(state, order))?,
+            bank_offer: show
+                .as_ref()
+                .filter(|_| order.season().is_none())
+                .map_or(Ok(None), |show| show.bank_offer(state, order))?,
             payment_request: read_payment_request(state, id, order)?,
             show,
             details,
@@ -123,6 +131,7 @@ impl Parts {
             history: query::order_history(state, id, order)?.iter().map(history::view).collect(),
             receipts: receipts::visible(state, id, caller)?,
             email: read_order_email(state, caller, id)?,
+            renewals: read_renewals(state, (id, order), app.time_of(state).now_ms)?,
             methods: query::methods_of_order(state, order)?,
             answers: answers::views(state, (id, order), Some(order.user), app.time_of(state).now_ms)?,
         })

@@ -6,7 +6,10 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Service;
-use holdfast_ledger::query;
+use holdfast_ledger::id::JobId;
+use holdfast_ledger::query::{self, SeasonDates};
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_model::seasons::SeasonNoticeView;
 use holdfast_model::services::AnnouncementView;
 use http::StatusCode;
 
@@ -30,9 +33,13 @@ pub async fn show(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let (id, job_id) = (path_id(&id, "id")?, path_id(&job, "job")?);
-    let read = |state: &Ledger| Ok(query::show(state, id)?.zip(query::show_job(state, id, job_id)?));
+    let read = |state: &Ledger| {
+        let season = season_of(state, job_id)?;
+        Ok(query::show(state, id)?.zip(query::show_job(state, id, job_id)?.map(|job| (job, season))))
+    };
     let seen = app.read(freshness, read).await?;
-    let (show, job) = seen.value.ok_or_else(|| ApiError::not_found("show_not_found").log_index(seen.index))?;
+    let (show, (job, season)) =
+        seen.value.ok_or_else(|| ApiError::not_found("show_not_found").log_index(seen.index))?;
     let view = AnnouncementView {
         superseded: job.kind.is_superseded(job_id, &show),
         message: Cow::from(&job.message),
@@ -42,6 +49,15 @@ pub async fn show(
         starts_at: rfc3339(show.details.starts_ms),
         doors_at: show.details.doors_ms.map(rfc3339),
         refunds_end_at: show.moved.as_ref().map(|moved| rfc3339(moved.refunds_end_ms)),
+        season,
     };
     Ok(json(StatusCode::OK, &view, seen.index))
+}
+
+fn season_of(state: &Ledger, job: JobId) -> Result<Option<SeasonNoticeView>, StoreError> {
+    let Some(job) = query::season_job(state, job)? else { return Ok(None) };
+    Ok(query::season(state, job.season, state.meta().now_ms)?.map(|SeasonDates { id, season, .. }| {
+        let renew_until = season.renews.filter(|_| job.is_invitation()).map(|renews| rfc3339(renews.until_ms));
+        SeasonNoticeView { id, name: season.name, renew_until }
+    }))
 }

@@ -169,6 +169,10 @@ impl Body {
             }
             return self.add(more);
         }
+        if let (Body::Order(body), More::Season { season, more }) = (&mut *self, more) {
+            body.season_id = Some(*season);
+            return self.add(more);
+        }
         if let (Body::Order(body), More::StaffOrder { is_hold, external_id, more }) = (&mut *self, more) {
             body.hold = is_hold.then_some(true);
             body.external_id.clone_from(external_id);
@@ -331,6 +335,7 @@ fn order_body(
         silent: None,
         external_id: None,
         bank_transfer: None,
+        season_id: None,
     }
 }
 

@@ -158,6 +158,9 @@ pub struct Order {
     pub external_id: Option<String>,
     /// Present once a bank transfer was requested for the order.
     pub bank_transfer: Option<super::bank_transfers::BankTransfer>,
+    /// Present for a season ticket.
+    #[schemars(with = "Option<IdText>")]
+    pub season_id: Option<holdfast_ledger::id::SeasonId>,
 }
 
 /// `expiration:complete`: a lock has expired. Sent together with `order:cancelled`, with its version.

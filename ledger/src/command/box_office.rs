@@ -69,6 +69,8 @@ tagged_fields! {
         6 => language: Language, since Feature::HoldChanges.since();
         /// The money of a bank transfer has come again, after staff had returned it. Only a confirmation reads it.
         7 => paid_again: (), since Feature::CheckedBankMoney.since();
+        /// The seats that it takes although their holders can still renew them.
+        8 => despite_renewal: Vec<TicketId>, since Feature::Seasons.since();
     }
 }
 
@@ -97,6 +99,8 @@ tagged_fields! {
     pub struct ExchangeFields {
         /// The add-ons that it does not name stay on their date, also if the order keeps no ticket there.
         1 => leaves_add_ons: (), since Feature::AddOnExchanges.since();
+        /// As in [`IssueFields`].
+        2 => despite_renewal: Vec<TicketId>, since Feature::Seasons.since();
     }
 }
 
@@ -133,6 +137,8 @@ tagged_fields! {
         1 => file: ImportFile, since Feature::ImportFiles.since();
         2 => barcodes: Vec<LateBarcode>, since Feature::ImportFiles.since();
         3 => prices: Vec<LatePrice>, since Feature::LatePrices.since();
+        /// As in [`IssueFields`].
+        4 => despite_renewal: Vec<TicketId>, since Feature::Seasons.since();
     }
 }
 

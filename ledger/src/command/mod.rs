@@ -21,6 +21,7 @@ mod prices;
 mod productions;
 mod properties;
 mod refunds;
+mod seasons;
 mod seat_maps;
 mod shows;
 mod table;
@@ -67,6 +68,7 @@ pub use refunds::{
     ChargeReport, Claims, ListedDispute, ListedRefund, LostChargeReport, RefundPart, RefundResult, Rejection,
     ReportFields, ReportedRefund, ReportedState,
 };
+pub use seasons::{NewSeason, NewSeasonPrice, SeasonIssue, SeasonOrder, SeasonPlace};
 pub use seat_maps::{PlannedSegment, SegmentPoints};
 pub use shows::{NewCategory, NewLogo, NewPicture, NewSegment, OrderChoice, Party, Preference, WantedSeat};
 pub use ticket_edit::TicketEdit;
@@ -1417,6 +1419,49 @@ pub enum Command {
     /// Lets a merged show sell again.
     LiftMerge {
         show: ShowId,
+        tagged: NoFields,
+    },
+    /// Creates a season, or replaces all that was said about one. Replies `Season`. Actor: its organiser, like the next.
+    PutSeason {
+        season: Option<crate::id::SeasonId>,
+        version: Option<u64>,
+        new: Box<NewSeason>,
+        tagged: NoFields,
+    },
+    /// Replies `Done`.
+    DeleteSeason {
+        season: crate::id::SeasonId,
+        version: Option<u64>,
+        tagged: NoFields,
+    },
+    /// Locks seats on all coming dates of a season. Replies `Order`. Actor: a user.
+    PlaceSeasonOrder {
+        order: Box<SeasonOrder>,
+        /// The code of those prices that need one.
+        code: Option<Secret>,
+        /// Whether it replaces the buyer's unpaid orders of the season.
+        replaces: bool,
+        tagged: NoFields,
+    },
+    /// Sells them without the payment provider. Replies `Order`. Actor: staff who may issue.
+    IssueSeason {
+        order: Box<SeasonOrder>,
+        issue: Box<SeasonIssue>,
+        tagged: NoFields,
+    },
+    /// Replaces the card of a season order's seat. Replies `Order`. Actor: its payer, or staff who may find orders.
+    ReplaceCard {
+        order: OrderId,
+        /// Counts from 0.
+        seat: u32,
+        tagged: NoFields,
+    },
+    /// Writes to the payers of a season's seats. Replies `ShowJob`. Actor: its organiser.
+    MessageHolders {
+        season: crate::id::SeasonId,
+        message: String,
+        /// Whether it goes to those who can still renew in this season instead.
+        invites: bool,
         tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.

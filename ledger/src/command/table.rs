@@ -435,6 +435,11 @@ impl Command {
                 since(Feature::Listings).audited_as(Action::MergeShows(*into), Subject::Show(*show))
             }
             LiftMerge { show, .. } => since(Feature::Listings).audited_as(Action::LiftMerge, Subject::Show(*show)),
+            PutSeason { .. } | DeleteSeason { .. } => since(Feature::Seasons).changes(Target::Checked),
+            PlaceSeasonOrder { .. } => since(Feature::Seasons).begins(),
+            IssueSeason { .. } => since(Feature::Seasons),
+            ReplaceCard { order, .. } => since(Feature::Seasons).changes(Target::Order(*order)),
+            MessageHolders { .. } => since(Feature::Seasons).audited_by_reply(Action::MessageBuyers),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -9,7 +9,7 @@ use self::tickets::create_tickets::{UNTAGGED, UNTIMED};
 use crate::command::{Command, Dates};
 use crate::compat::{self, OrderItems, OrderRequest};
 use crate::entry::{Caller, Decided, Entry};
-use crate::id::UserId;
+use crate::id::{ShowId, TicketId, UserId};
 use crate::outcome::Refusal;
 use crate::storage::store::Write;
 
@@ -27,6 +27,7 @@ mod payments;
 pub(crate) mod payouts;
 pub(crate) mod refunds;
 mod rooms;
+mod seasons;
 mod shows;
 mod tickets;
 mod transfers;
@@ -40,6 +41,13 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
     if let Some(user) = account_needed(caller, command) {
         entry.check_account(user)?;
     }
+    match seats_by_staff(command) {
+        Some((show, confirmed)) => entry.sparing_renewals(show, confirmed, |entry| decide(entry, caller, command)),
+        None => decide(entry, caller, command),
+    }
+}
+
+fn decide<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Command) -> Decided {
     match command {
         Command::SignUp { email, password_hash, agent } => accounts::sign_up::run(entry, email, password_hash, agent),
         Command::SignIn { user, epoch, agent } => accounts::sign_in::run(entry, *user, *epoch, agent),
@@ -528,9 +536,33 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::MergeShows { show, into, .. } => listings::merge_shows::merge(entry, caller, *show, *into),
         Command::LiftMerge { show, .. } => listings::merge_shows::lift(entry, caller, *show),
+        Command::PutSeason { season, version, new, .. } => {
+            seasons::put_season::run(entry, caller, (*season, *version), new)
+        }
+        Command::DeleteSeason { season, version, .. } => seasons::put_season::delete(entry, caller, *season, *version),
+        Command::PlaceSeasonOrder { order, code, replaces, .. } => {
+            seasons::place_season_order::run(entry, caller, order, code.as_deref(), *replaces)
+        }
+        Command::IssueSeason { order, issue, .. } => seasons::place_season_order::issue(entry, caller, order, issue),
+        Command::ReplaceCard { order, seat, .. } => seasons::replace_card::run(entry, caller, *order, *seat),
+        Command::MessageHolders { season, message, invites, .. } => {
+            seasons::message_holders::run(entry, caller, *season, message, *invites)
+        }
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }
+}
+
+/// Returns the show whose seats a command of staff takes, with those that it may take from a holder who can renew them.
+fn seats_by_staff(command: &Command) -> Option<(ShowId, Option<&[TicketId]>)> {
+    Some(match command {
+        Command::IssueTickets(issue) => (issue.show, None),
+        Command::IssueOrHold { order, tagged } => (order.show, tagged.despite_renewal.as_deref()),
+        Command::ConfirmHold { confirmation, tagged } => (confirmation.show, tagged.despite_renewal.as_deref()),
+        Command::ExchangeTickets { exchange, tagged, .. } => (exchange.to, tagged.despite_renewal.as_deref()),
+        Command::ImportOrders { show, tagged, .. } => (*show, tagged.despite_renewal.as_deref()),
+        _ => return None,
+    })
 }
 
 /// Returns the user of a command that a guest cannot use, because it needs a password or a proven address.

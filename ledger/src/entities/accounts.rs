@@ -36,7 +36,7 @@ pub struct User {
     /// rejected.
     pub epoch: u32,
     pub created_ms: u64,
-    /// The number of tickets that this user's live locks hold.
+    /// The number of tickets that this user's live locks hold. A season's seat counts once.
     pub locks_live: u32,
     /// The number of live idempotency records of this user.
     pub idempotency_records: u32,

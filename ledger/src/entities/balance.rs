@@ -156,7 +156,7 @@ pub enum Maturity {
     Due,
 }
 
-/// One seller's part of an order. A resold ticket with other terms is a part of its own.
+/// One seller's part of an order. A resold ticket with other terms is a part of its own, and so is a season's date.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Earning {
     pub seller: UserId,

@@ -21,8 +21,11 @@ impl ImportKey {
     /// Returns the key of a barcode, which is exact text. Gates compute the same digest without a network: the first
     /// half of the SHA-256 of the show's id, a colon and the barcode.
     pub fn of_barcode(show: ShowId, barcode: &str) -> ImportKey {
-        let hash = Sha256::digest(format!("{show}:{barcode}"));
-        ImportKey::Barcode(Secret(*hash.first_chunk().expect("SHA-256 has 32 bytes")))
+        ImportKey::Barcode(Secret(ImportKey::barcode_digest(show, barcode)))
+    }
+
+    pub fn barcode_digest(show: ShowId, barcode: &str) -> [u8; 16] {
+        *Sha256::digest(format!("{show}:{barcode}")).first_chunk().expect("SHA-256 has 32 bytes")
     }
 
     /// Returns its key in `ImportedTickets`.

@@ -48,12 +48,15 @@ mod question;
 mod quotas;
 mod rank;
 mod refund;
+mod renewal;
 mod resale;
 mod room;
 mod room_clock;
 mod room_draw;
 mod sale;
 mod sales_summary;
+mod season;
+mod season_order;
 mod seat_map;
 mod shared_capacity;
 mod shop_settings;
@@ -133,12 +136,16 @@ pub use refund::{
     ChargeAccount, ClaimFields, OrderRefund, OrderRefunds, RefundChannel, RefundCounts, RefundHold, RefundLine,
     RefundReason, RefundStatus, RefundSum, RefundSums, Withdrawal,
 };
+pub use renewal::{Holders, Renews, SeasonJob, ShowSeason};
 pub use resale::{Resale, ResaleOf, ResaleStatus};
 pub use room::{Advance, Pass, RankUse, Room, RoomCounts, RoomMode, RoomPace, RoomSecrets};
 pub use room_draw::Draw;
 pub(crate) use room_draw::FormerMailbox;
 pub use sale::{RefundCause, Sale, SaleRefund, Takings};
 pub use sales_summary::{SUMMARY_MS, SUMMARY_SHOWS_MAX, SalesSummary, SummaryChoice, SummaryLine, SummaryShow};
+pub(crate) use season::coming_dates;
+pub use season::{Season, SeasonCategory, SeasonPrice};
+pub use season_order::{Card, OrderSeason, SeasonSeat, SeatLabels};
 pub use seat_map::{Placement, Point, SectionNames, VenuePicture};
 pub use shared_capacity::Occupancy;
 pub use shop_settings::{ShopSetting, ShopSettings, is_return_url};

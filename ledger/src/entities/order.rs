@@ -168,6 +168,7 @@ tagged_fields! {
         17 => left_till: (), since Feature::UnpaidTills.since();
         /// Like `unseen`, for notes and face values. Never empty.
         20 => unseen_remarks: Vec<crate::listing::RemarksChange>, since Feature::Listings.since();
+        21 => season: Box<super::season_order::OrderSeason>, since Feature::Seasons.since();
     }
 }
 
@@ -272,13 +273,14 @@ impl Order {
         exchanged.or_else(|| self.lines.iter().position(|line| line.ticket == ticket))
     }
 
-    /// Returns the show whose tills have the money of an issued order: the one for which it was issued. The money of an
-    /// imported order is in no till.
+    /// Returns the show whose tills have the money of an issued order: the one for which it was issued, or the first of
+    /// its season. The money of an imported order is in no till.
     pub fn till_show(&self) -> Option<ShowId> {
         if self.is_imported() {
             return None;
         }
-        self.exchanged().first().map_or(self.shows.first().copied(), |first| first.sale.show)
+        let of_season = self.season().map(|season| season.dates[0]);
+        of_season.or(self.exchanged().first().map_or(self.shows.first().copied(), |first| first.sale.show))
     }
 
     /// Returns how many more payments may begin.

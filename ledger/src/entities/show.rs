@@ -194,6 +194,8 @@ tagged_fields! {
         4 => bank_transfer: super::bank_transfer::BankTerms, since Feature::BankTransfers.since();
         /// The open show into which an operator has merged this open show.
         8 => merged_into: ShowId, since Feature::Listings.since();
+        /// Never empty. No command has it.
+        9 => seasons: Vec<super::renewal::ShowSeason>, since Feature::Seasons.since();
         /// The slot of each category that has one. Never empty, and no command has it.
         14 => slots: BTreeMap<CategoryId, Slot>, since Feature::TimedEntry.since();
         15 => clock_change: ClockChange, since Feature::TimedEntry.since();
@@ -225,9 +227,10 @@ impl Show {
         self.moved.as_ref().filter(|moved| moved.id > order.move_seen.unwrap_or(id.0))
     }
 
-    /// Returns whether a move entitles the payer of this order to a refund at `now_ms`.
+    /// Returns whether a move entitles the payer of this order to a refund at `now_ms`. It never does for a season
+    /// order, or every new time of a game would.
     pub fn move_entitles(&self, id: OrderId, order: &Order, now_ms: u64) -> bool {
-        self.move_after(id, order).is_some_and(|moved| now_ms < moved.refunds_end_ms)
+        order.season().is_none() && self.move_after(id, order).is_some_and(|moved| now_ms < moved.refunds_end_ms)
     }
 
     /// Returns the deadline for refunds after a move to `starts_ms`: the wanted one, or the default. `None` if the wanted

@@ -24,6 +24,9 @@ impl<S: Write> Entry<'_, S> {
 
     /// Writes the event and the history of an order's change, with the shows of its lines. The caller writes the order.
     pub fn emit_order(&mut self, mut emitted: Emitted, order: &mut Order) -> Result<(), StoreError> {
+        if let Some(season) = order.season() {
+            emitted.more = More::Season { season: season.id, more: Box::new(emitted.more) };
+        }
         if self.has(Feature::LineShows) && !order.shows.is_empty() {
             emitted.more = More::LineShows { shows: self.line_shows(order)?, more: Box::new(emitted.more) };
         }
@@ -36,6 +39,9 @@ impl<S: Write> Entry<'_, S> {
             && order.terms.iter().filter(|terms| terms.category.is_some()).count() == order.lines.len()
         {
             return Ok(vec![Some(show); order.lines.len()]);
+        }
+        if let Some(season) = order.season().filter(|_| order.exchanged().is_empty()) {
+            return Ok((0..order.lines.len()).map(|at| Some(season.dates[season.date_of(at)])).collect());
         }
         let show_of = |ticket: Ticket| ticket.allocation.and(ticket.show);
         order.lines.iter().map(|line| Ok(self.ticket(line.ticket)?.and_then(show_of))).collect()

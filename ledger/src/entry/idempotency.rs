@@ -15,7 +15,7 @@ use crate::entities::{IdempotencyFields, IdempotencyRecord, SignedIn, Workplace}
 use crate::entry::{Entry, settle};
 use crate::id::UserId;
 use crate::limits::IDEMPOTENCY_KEY_BYTES_MAX;
-use crate::outcome::{BankRefusal, Field, Outcome, Refusal, Reply, Settled};
+use crate::outcome::{BankRefusal, Field, Outcome, Refusal, Reply, SeasonRefusal, Settled};
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::keys;
@@ -208,6 +208,7 @@ pub(crate) fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::BuyerLimit { .. }
         | Refusal::AddOnLimit { .. }
         | Refusal::TicketRequired
+        | Refusal::Season(SeasonRefusal::RoomActive | SeasonRefusal::RenewalsOnly { .. })
         | Refusal::Bank(BankRefusal::NotPermitted | BankRefusal::NotAvailable(_) | BankRefusal::RepaymentDue)
         | Refusal::OrganiserNotApproved
         | Refusal::VerifiedAccountRequired

@@ -24,6 +24,7 @@ pub(crate) mod questions;
 pub(crate) mod refunds;
 mod rollback;
 pub(crate) mod rooms;
+pub(crate) mod seasons;
 pub(crate) mod shows;
 pub(crate) mod tickets;
 pub(crate) mod transfers;
@@ -33,7 +34,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::command::{Actor, Expected, Service};
 use crate::entities::{ApiKey, KeyHolder, Language, Principal, Roles, Session, SignedIn, User, Workplace};
-use crate::id::{Id, OrderId, SessionId, UserId};
+use crate::id::{Id, OrderId, SessionId, TicketId, UserId};
 use crate::outcome::{Outcome, Refusal, Reply, Settled};
 use crate::state::{Meta, State};
 use crate::storage::event_row::EventRow;
@@ -187,6 +188,8 @@ pub(crate) struct Entry<'a, S> {
     pub touched: BTreeSet<OrderId>,
     /// The orders whose answers have to be counted again.
     recounted: BTreeSet<OrderId>,
+    /// The free tickets that the current command has locked or sold, while renewals need to know them.
+    pub taken_tickets: Option<Vec<TicketId>>,
     /// The ledger time of the entry before this one.
     pub previous_ms: u64,
 }
@@ -208,6 +211,7 @@ impl<'a, S: Write> Entry<'a, S> {
             is_silent: false,
             touched: BTreeSet::new(),
             recounted: BTreeSet::new(),
+            taken_tickets: None,
             previous_ms,
         }
     }

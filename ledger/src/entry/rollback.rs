@@ -6,10 +6,14 @@ use crate::storage::store::Write;
 impl<S: Write> Entry<'_, S> {
     /// Runs `change`. If it is rejected, the store and the entry are afterwards as they were before.
     pub fn all_or_nothing(&mut self, change: impl FnOnce(&mut Self) -> Decided) -> Decided {
+        if self.state.replaced_rows.is_some() {
+            // The outer change passes the refusal on, and undoes both.
+            return change(self);
+        }
         let of_state = (self.state.meta.clone(), self.state.fronts);
         let rows = (self.users.clone(), self.cached.clone(), self.events.clone());
         let of_entry = (self.ids_minted, self.touched.clone());
-        assert!(self.state.replaced_rows.replace(Vec::new()).is_none(), "rollbacks are not nested");
+        self.state.replaced_rows = Some(Vec::new());
         let decided = change(self);
         let replaced_rows = self.state.replaced_rows.take().unwrap_or_default();
         if let Err(Stop::Refused(_)) = decided {

@@ -79,7 +79,8 @@ impl<S: Read> Scan<'_, S> {
         let account = self.state.refund_book(id, order)?.account(order.total_minor());
         let is_outside = order.is_sold()
             && order.payments.is_empty()
-            && (1..=1 + order.exchanged().len()).contains(&order.shows.len());
+            && (1..=order.season().map_or(1, |it| it.dates.len()) + order.exchanged().len())
+                .contains(&order.shows.len());
         self.holds(is_outside && account.is_balanced() && account.returned_minor == order.refunded_minor, || {
             format!("issued order {id} has {account:?}: {order:?}")
         });

@@ -38,6 +38,7 @@ mod refunds;
 mod rooms;
 mod sales;
 mod sales_summaries;
+mod seasons;
 mod shared_capacity;
 mod show_jobs;
 mod shows;
@@ -200,6 +201,7 @@ impl<S: Read> Scan<'_, S> {
         self.check_box_offices()?;
         self.check_rooms()?;
         self.check_discounts()?;
+        self.each(Table::Seasons, Scan::check_season)?;
         self.check_shows()?;
         let (counted, recorded) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
         self.holds(counted == recorded, || format!("counters: the meta row has {recorded:?}, a scan {counted:?}"));

@@ -211,6 +211,7 @@ impl<S: Read> Scan<'_, S> {
                 self.index(table, &key, &())?;
             }
         }
+        self.check_seasons_of_show(id, show)?;
         let stock = self.recount.open_shows.remove(&id).unwrap_or_default();
         self.holds(stock == show.stock, || format!("show {id} has {:?}, a scan {stock:?}", show.stock));
         if show.is_cancelled() {

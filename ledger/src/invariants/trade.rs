@@ -104,6 +104,7 @@ impl<S: Read> Scan<'_, S> {
         self.check_refunds(id, order)?;
         self.check_order_at_box_office(id, order)?;
         self.check_bank_transfer(id, order)?;
+        self.check_season_order(id, order)?;
         self.check_attempts(id, order)
     }
 

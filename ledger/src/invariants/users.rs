@@ -22,7 +22,7 @@ impl<S: Read> Scan<'_, S> {
         }
         for lock in &user.locks {
             let order: Order = self.state.row_required(Table::Orders, lock.as_bytes())?;
-            locks += order.lines.len() as u64;
+            locks += u64::from(order.counted_tickets());
             self.holds(order.user == id && order.status.holds_tickets(), || {
                 format!("user {id} holds order {lock}, which is {order:?}")
             });

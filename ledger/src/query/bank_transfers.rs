@@ -60,6 +60,7 @@ pub fn payment_request<S: Read>(
         booking: expected_sale(id, order, &tickets, transfer.requested_ms),
         sales: sales.zip(order.terms.iter().cloned()).collect(),
         discounts: (0..order.lines.len()).map(|at| order.discount_at(at).map(|it| it.name.clone())).collect(),
+        seasons: vec![None; order.lines.len()],
         intent_id: None,
         external_id: order.tagged.external_id.clone(),
     };

@@ -22,6 +22,8 @@ pub struct BookingRecord {
     pub sales: Vec<(Sale, LineTerms)>,
     /// For each line of the booking, the name of its discount.
     pub discounts: Vec<Option<String>>,
+    /// For each line of the booking, the name of its season and the position of its seat.
+    pub seasons: Vec<Option<(String, usize)>>,
     /// The provider's id of the order's charge.
     pub intent_id: Option<String>,
     /// The organiser's own id of the order.
@@ -80,7 +82,20 @@ pub fn booking_record<S: Read>(state: &State<S>, id: OrderId, booking: Booking) 
         sales.push((sale, terms));
     }
     let discounts = booking.lines.iter().map(|line| order.discount_of(line.ticket).map(|it| it.name.clone())).collect();
-    Ok(BookingRecord { order: id, booking, sales, discounts, intent_id, external_id: order.tagged.external_id })
+    let season_of = |ticket| {
+        let season = order.season()?;
+        Some((season.name.clone(), season.seat_of(order.lines.iter().position(|line| line.ticket == ticket)?)))
+    };
+    let seasons = booking.lines.iter().map(|line| season_of(line.ticket)).collect();
+    Ok(BookingRecord {
+        order: id,
+        booking,
+        sales,
+        discounts,
+        seasons,
+        intent_id,
+        external_id: order.tagged.external_id,
+    })
 }
 
 /// Like [`booking_record`], with the tickets that the order had when it got its booking with this number.

@@ -47,6 +47,8 @@ mod record;
 mod refunds;
 mod rooms;
 mod sales;
+mod season_map;
+mod seasons;
 mod seating;
 mod services;
 mod shop_orders;
@@ -140,6 +142,11 @@ pub use rooms::{
     shows_locked_by, token_subject, turn, uncounted_ranks,
 };
 pub use sales::{SaleRecord, sale, sale_records, sales_are_recorded};
+pub use season_map::{PlanDifferences, keep_free_in_season, plan_differences, segment_stocks};
+pub use seasons::{
+    HeldSeat, Renewal, SeasonDates, card_of, code_of_card, renewals, season, season_holders, season_job,
+    season_seats_at, seasons,
+};
 pub use seating::{
     SegmentView, categories, category, segment, segments, tickets_of_buyer, waiting_lists_of_user, waiting_party,
 };
@@ -165,8 +172,8 @@ pub use tickets::{
     tickets_available, tickets_of_seller, tickets_without_show, watchers, watches_of_user,
 };
 pub use transfers::{
-    HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer, valid_code,
-    validity,
+    HeldCard, HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer,
+    valid_code, validity,
 };
 pub use typos::{shows_with_words, similar_words};
 

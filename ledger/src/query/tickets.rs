@@ -249,7 +249,7 @@ pub fn is_watching<S: Read>(state: &State<S>, user: UserId, ticket: TicketId) ->
 }
 
 /// Returns the standard title and price of a category, if one of its tickets was locked or sold on terms that are not
-/// public: with a code or a discount, at a price that no longer exists, or as a complimentary ticket.
+/// public: with a code or a discount, in a season, at a price that no longer exists, or as a complimentary ticket.
 pub fn public_terms<S: Read>(
     state: &State<S>,
     id: TicketId,
@@ -268,6 +268,7 @@ pub fn public_terms<S: Read>(
         order.lines.iter().zip(&order.price_ids).find(|(line, _)| line.ticket == id).and_then(|(_, price)| *price);
     // An exchanged ticket may have a hidden price of another category.
     let is_hidden = !order.exchanged().is_empty()
+        || order.season().is_some()
         || order.discount_of(id).is_some()
         || price.is_some_and(|price| category.price_with_id(price).is_none_or(|price| !price.is_visible(None)));
     if !is_hidden && order.issued.is_none_or(|issued| issued.method != IssueMethod::Complimentary) {

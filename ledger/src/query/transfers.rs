@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use super::answers::{TicketQuestions, ticket_questions};
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::{LastShow, ticket_required};
-use crate::entities::{Admission, Offer, Order, OrderStatus, Resale, Ticket, Transfer, TransferStatus, User};
-use crate::id::{ID_BYTES, OrderId, ResaleId, ShowId, TicketId, TransferId, UserId};
+use crate::entities::{Admission, Card, Offer, Order, OrderStatus, Resale, Ticket, Transfer, TransferStatus, User};
+use crate::id::{ID_BYTES, OrderId, ResaleId, SeasonId, ShowId, TicketId, TransferId, UserId};
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::outcome::Obstacle;
 use crate::state::State;
@@ -71,6 +71,17 @@ pub struct HeldTicket {
     pub cannot_send: Option<Obstacle>,
     pub resale_terms: Result<ResaleTerms, Obstacle>,
     pub questions: TicketQuestions,
+    /// The card that stands for this code.
+    pub card: Option<HeldCard>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HeldCard {
+    pub season: SeasonId,
+    pub season_name: String,
+    /// The position of its seat in the order.
+    pub seat: usize,
+    pub card: Card,
 }
 
 /// Returns a ticket if `user` holds it, and its code is valid or suspended.
@@ -112,8 +123,13 @@ fn held<S: Read>(
         None => {}
     }
     let line = sold.order.lines.iter().find(|line| line.ticket == sold.id && sold.order.user == user);
+    let card = sold.order.season().filter(|_| sold.order.user == user).and_then(|season| {
+        let (seat, card) = season.card_for(code.ticket, code.issue)?;
+        Some(HeldCard { season: season.id, season_name: season.name.clone(), seat, card })
+    });
     Ok(Some(HeldTicket {
         code,
+        card,
         holder: user,
         paid_minor: line.map(|line| line.price_minor),
         transfer,

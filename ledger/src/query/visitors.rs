@@ -72,7 +72,8 @@ pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<Unpai
     let mut unpaid = Vec::new();
     for order in live_orders(state, id, &user)? {
         let order: Order = state.row_required(Table::Orders, order.as_bytes())?;
-        for line in order.lines.iter().filter(|_| !order.awaits_bank_transfer()) {
+        for line in order.lines.iter().take(order.counted_tickets() as usize).filter(|_| !order.awaits_bank_transfer())
+        {
             unpaid.push(one(line.ticket, false)?);
         }
     }

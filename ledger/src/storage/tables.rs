@@ -316,6 +316,22 @@ tables! {
     ShowsByProduction = 190,
     /// `()` → the last show that has its production, while the sweep gives them to those from before version 7.
     ProductionMigration = 191,
+    /// season → [`Season`](crate::entities::Season). Since version 12 of the cluster, like the next seven.
+    Seasons = 192,
+    /// organiser, season → `()`, and the same with the season or the date that it renews.
+    SeasonsByOwner = 193,
+    /// season, order → `()`, for live and paid orders.
+    SeasonOrders = 194,
+    /// season, digest of the seat, its position in the order, order → `()`, for sold seats that are not given up.
+    SeasonSeats = 195,
+    /// season, earlier order, position of its seat, order → `()`, for live and paid renewals.
+    SeasonRenewals = 196,
+    /// season, price → the number of seats that are locked or sold at it.
+    SeasonPrices = 197,
+    /// digest of a card, order → `()`, also for replaced cards.
+    SeasonCards = 198,
+    /// job → [`SeasonJob`](crate::entities::SeasonJob).
+    SeasonJobs = 199,
     /// show, order → `()`, for the orders of organised shows that were completed.
     OrdersByShow = 210,
     /// user, order → the name of the order's buyer. Erased with `Personal`.

@@ -94,6 +94,7 @@ fn subject(event_type: EventType, body: &EventBody, more: &More) -> Subject {
             };
             let (tickets, prices_minor) = tickets.iter().map(|(ticket, price)| (ticket.to_string(), *price)).unzip();
             let more = if let More::LineShows { more, .. } = more { more } else { more };
+            let more = if let More::Season { more, .. } = more { more } else { more };
             let more = if let More::BankTransfer { more, .. } = more { more } else { more };
             let more = if let More::StaffOrder { more, .. } = more { more } else { more };
             let refunded_minor = match more {

@@ -388,6 +388,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         includes_tax,
         bank_offer,
         payment_request,
+        renewals: _,
     } = whole?.json()?;
     if (order.undone_names().is_some() || order.is_voided()) && order.money_refunds().is_empty() {
         history.retain(|change| change.event != EventType::OrderRefunded.name());

@@ -22,6 +22,7 @@ use crate::bank_transfers::BankTransferView;
 use crate::deliveries::DeliveryHoldName;
 use crate::line_category::LineCategory;
 use crate::refunds::{RefundRequestView, RefundView, TicketRefund};
+use crate::seasons::OrderSeasonView;
 use crate::seat::SeatView;
 use crate::seen_ticket::SeenTicket;
 use crate::{choices, statuses};
@@ -229,4 +230,6 @@ pub struct OrderView<'a> {
     #[schema(value_type = Option<bool>)]
     pub may_refund: bool,
     pub created_at: Rfc3339,
+    /// Present for a season ticket.
+    pub season: Option<OrderSeasonView>,
 }

@@ -15,6 +15,7 @@ use utoipa::ToSchema;
 
 use crate::days::DayView;
 use crate::prices::{CurrentPriceView, NamedPriceView};
+use crate::seasons::SeasonName;
 
 /// `organised`: an organiser sells it by categories. `open`: any seller lists tickets for it, and nobody owns it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -188,6 +189,11 @@ pub struct ShowView<'a> {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(value_type = Vec<EntityId>, required = false)]
     pub kept_dates: Vec<ShowId>,
+    /// The seasons that it is a date of.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub seasons: Vec<SeasonName>,
+    /// Present while it is not sold online, because a season's holders renew their seats first.
+    pub renewals_until: Option<Rfc3339>,
 }
 
 /// One stock of an organised show, with its prices.

@@ -74,7 +74,7 @@ impl ExchangeBody<'_> {
         let to = to.and_then(|raw| errors.object("to", raw, |to: TargetBody, errors| to.read(tickets.len(), errors)));
         let leaves_add_ons = errors.flag(self.leave_add_ons, "leaveAddOns").then_some(());
         let (to, stock) = errors.settle(to)?;
-        Ok((Exchange { tickets, to, stock }, ExchangeFields { leaves_add_ons }))
+        Ok((Exchange { tickets, to, stock }, ExchangeFields { leaves_add_ons, despite_renewal: None }))
     }
 }
 

@@ -251,9 +251,9 @@ pub fn respond(status: StatusCode, seen: &Reading<Option<ShowOrder>>) -> Result<
     Ok(json(status, &order.view(seen.time, seen.extensions_max), seen.index))
 }
 
-/// Returns whether staff have issued an order, or it waits for them.
+/// Returns whether staff have issued an order, it waits for them, or it is a sold season ticket.
 pub fn is_of_box_office(order: &Order) -> bool {
-    order.issued.is_some() || order.waits_for_staff()
+    order.issued.is_some() || order.waits_for_staff() || (order.season().is_some() && order.is_sold())
 }
 
 /// Responds with an issued order or a hold on all its dates. `None` unless the caller may see it as a member of staff.

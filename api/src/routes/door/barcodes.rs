@@ -1,4 +1,4 @@
-//! The barcodes of imported tickets. Only a door looks them up, because they can be guessed.
+//! The barcodes of imported tickets and of seasons' cards. Only a door looks them up, because some can be guessed.
 
 use holdfast_intake::sales::BARCODE_CHARS;
 use holdfast_ledger::entities::ImportKey;
@@ -26,6 +26,9 @@ pub async fn code_of(app: &App, staff: &Staff, text: &str) -> Result<Option<Code
         if let Some(known) = on(staff.door.show)? {
             return Ok(Some(known.code));
         }
+        if let Some(code) = query::code_of_card(state, staff.door.show, barcode)? {
+            return Ok(Some(code));
+        }
         let from_ms = staff.show.details.starts_ms.saturating_sub(EARLIER_DATES_MS);
         for (date, _) in query::dates_of_production(state, &staff.show, from_ms, None, PAGE_ROWS_MAX)?.rows {
             if let Some(known) = on(date)? {
@@ -36,7 +39,7 @@ pub async fn code_of(app: &App, staff: &Staff, text: &str) -> Result<Option<Code
     };
     let seen = app.read(Consistency::Stale, find).await?.value;
     match seen {
-        // This node may not have applied the import yet.
+        // This node may not have applied the import or the sale yet.
         None => Ok(app.read(Consistency::Linearizable, find).await?.value),
         code => Ok(code),
     }

@@ -5,7 +5,7 @@ use std::collections::btree_map::Entry;
 
 use holdfast_events::order_number::order_number;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::{Admission, Category, Door, Question, QuestionScope, Ticket};
+use holdfast_ledger::entities::{Admission, Category, Door, ImportKey, Question, QuestionScope, Ticket};
 use holdfast_ledger::id::{CategoryId, OrderId, TicketId, UserId};
 use holdfast_ledger::query::{self, DoorGuest};
 use holdfast_ledger::storage::store::StoreError;
@@ -33,8 +33,8 @@ pub struct DoorTicket {
     order_number: String,
     /// Increases with each transfer. Only the code with the current issue is valid.
     issue: u32,
-    /// For an imported ticket with a barcode: the first 32 hex digits of the SHA-256 of the show's id, a colon and the
-    /// barcode.
+    /// For a ticket with an imported barcode or a season's card: the first 32 hex digits of the SHA-256 of the show's id,
+    /// a colon and the barcode.
     barcode_hash: Option<String>,
     title: String,
     /// The name of its category, in an organised show.
@@ -70,6 +70,7 @@ pub struct DoorTickets<'a> {
     questions: Option<Vec<Question>>,
     /// Whether that show sells add-ons. It is read with its questions.
     has_add_ons: bool,
+    has_seasons: bool,
     /// The add-ons of the last holder. A list has the tickets of one holder together.
     last_add_ons: Option<(UserId, Vec<HeldAddOn>)>,
     has_all_answers: bool,
@@ -82,6 +83,7 @@ impl<'a> DoorTickets<'a> {
             categories: BTreeMap::new(),
             questions: None,
             has_add_ons: false,
+            has_seasons: false,
             last_add_ons: None,
             has_all_answers: false,
         }
@@ -95,6 +97,7 @@ impl<'a> DoorTickets<'a> {
         if self.questions.is_none() {
             let show = ticket.show.map_or(Ok(None), |show| query::show(self.state, show))?;
             if let Some(show) = &show {
+                self.has_seasons = !show.seasons().is_empty();
                 self.has_add_ons = query::categories(self.state, show)?.iter().any(|(_, it)| it.is_add_on());
             }
             let show = show.filter(|show| show.tagged.questions.is_some());
@@ -144,7 +147,10 @@ impl<'a> DoorTickets<'a> {
         self.read_show(&guest.ticket)?;
         let answers = self.answers(&guest, |_| true);
         let add_ons = self.add_ons(&guest)?;
-        let barcode = query::barcode_of(self.state, guest.code)?;
+        let mut barcode = query::barcode_of(self.state, guest.code)?;
+        if let Some(show) = guest.ticket.show.filter(|_| self.has_seasons && barcode.is_none()) {
+            barcode = query::card_of(self.state, guest.code)?.map(|card| ImportKey::barcode_digest(show, &card.text()));
+        }
         let mut ticket = self.of(guest.code, guest.ticket, guest.admission.as_ref())?;
         ticket.barcode_hash = barcode.map(|digest| format!("{:032x}", u128::from_be_bytes(digest)));
         Ok(DoorTicket { name: guest.ticket_name.or(guest.name), answers, add_ons, ..ticket })

@@ -18,6 +18,7 @@ use crate::routes::bank_view::bank_transfer_view;
 use crate::routes::line_changes::LineChange;
 use crate::routes::order_details::{OrderDetails, exchanged_sales};
 use crate::routes::refunds::ticket_refund;
+use crate::routes::seasons::in_orders::order_season;
 
 pub fn order_view<'a>(
     id: OrderId,
@@ -112,8 +113,10 @@ pub fn order_view<'a>(
         issued_by: None,
         may_refund: false,
         created_at: rfc3339(order.created_ms),
+        season: None,
     };
-    with_details(view, details)
+    let view = with_details(view, details);
+    OrderView { season: order_season(order, &view.tickets, time.now_ms), ..view }
 }
 
 /// Adds each ticket's seat, event and admission, and the order's refund request and chargeback.

@@ -10,6 +10,7 @@ use holdfast_ledger::outcome::Closed;
 use holdfast_ledger::query::{self, Availability};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::bank_transfers::BankTermsView;
+use holdfast_model::seasons::SeasonName;
 use holdfast_model::shows::{MoveView, OwnStock, PicturePaths, SaleClosed, ShowKind, ShowView, StatusView};
 
 use crate::app::{App, Ledger};
@@ -123,10 +124,15 @@ pub fn show_view<'a>(stocked: &'a StockedShow) -> ShowView<'a> {
         resale_offers: None,
         tax_rate: show.tagged.tax_rate.map(|rate| rate.to_string()),
         kept_dates: Vec::new(),
+        seasons: show.seasons().iter().map(|it| SeasonName { id: it.id, name: it.name.clone() }).collect(),
+        renewals_until: match *closed {
+            Some(Closed::NotStarted { sale_starts_ms: ms }) => show.renewals_end_ms(ms.saturating_sub(1)).map(rfc3339),
+            _ => None,
+        },
     }
 }
 
-fn sale_closed(closed: Closed) -> SaleClosed {
+pub fn sale_closed(closed: Closed) -> SaleClosed {
     match closed {
         Closed::Draft => SaleClosed::Draft,
         Closed::NotStarted { .. } => SaleClosed::NotStarted,

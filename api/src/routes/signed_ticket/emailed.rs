@@ -24,6 +24,7 @@ use super::code;
 use crate::app::{App, Ledger};
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PathText, QueryOf, ReadQuery};
+use crate::routes::seasons::in_orders::card_view;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -120,6 +121,7 @@ impl Pass {
             lacks_answers: held.questions.lacks_answers,
             code: code(app, held.code),
             calendar: calendar.clone(),
+            card: card_view(held),
         }
     }
 }

@@ -29,6 +29,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
 use crate::routes::line_category::read_line_category;
 use crate::routes::orders::owned;
+use crate::routes::seasons::in_orders::card_view;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -81,6 +82,7 @@ fn held_view<'a>(
         code: (has_code && is_signed).then(|| code(app, held.code)),
         qr: address("svg"),
         file: address("jws"),
+        card: card_view(held),
         transfer_id: held.transfer,
         resale: held.resale.as_ref().map(|(resale, listing)| ResaleView {
             listing_id: resale.listing,

@@ -42,7 +42,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if order.total_minor() == 0 {
         return Err(Refusal::NothingToPay { order: id }.into());
     }
-    let show_id = *order.shows.first().ok_or(BankRefusal::NotAvailable(BankObstacle::NotOffered))?;
+    let show_id = order.shows.first().filter(|_| order.season().is_none());
+    let show_id = *show_id.ok_or(BankRefusal::NotAvailable(BankObstacle::NotOffered))?;
     let show = entry.show_required(show_id)?.clone();
     check_published(entry, show_id, &show)?;
     entry.check_no_open_payment(id, &order)?;

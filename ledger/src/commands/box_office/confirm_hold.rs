@@ -131,7 +131,7 @@ fn confirmable_tickets<S: Write>(
     method: IssueMethod,
 ) -> Result<Vec<Ticket>, Stop> {
     let tickets = entry.tickets_of(order)?;
-    if tickets.iter().any(|ticket| !ticket.is_sold_by_organiser_of(show)) {
+    if order.season().is_some() || tickets.iter().any(|ticket| !ticket.is_sold_by_organiser_of(show)) {
         return Err(Refusal::Invalid { field: Field::Order }.into());
     }
     if method == IssueMethod::Complimentary && order.total_minor() > 0 {

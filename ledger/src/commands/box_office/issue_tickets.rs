@@ -94,7 +94,7 @@ pub(super) fn run_before_waiting<S: Write>(
 }
 
 /// Creates the guest who gets an order of the box office. Since version 9, they have the organiser's language.
-pub(super) fn new_buyer<S: Write>(
+pub(crate) fn new_buyer<S: Write>(
     entry: &mut Entry<S>,
     organiser: UserId,
     address: Option<&str>,
@@ -119,7 +119,7 @@ pub(crate) fn checked_buyer(name: &str, address: Option<&str>, tagged: &IssueFie
 }
 
 /// Sells the tickets of an order, and counts its money in the till of the member of staff.
-pub(super) fn complete<S: Write>(entry: &mut Entry<S>, id: OrderId, mut order: Order, issued: Issued) -> Decided {
+pub(crate) fn complete<S: Write>(entry: &mut Entry<S>, id: OrderId, mut order: Order, issued: Issued) -> Decided {
     order.issued = Some(issued);
     entry.complete_order(id, &mut order)?;
     let taken =
@@ -201,7 +201,7 @@ fn plan<'a, S: Write>(
     Ok(plan)
 }
 
-pub(super) fn has_room(category: &Category, quantity: u32) -> bool {
+pub(crate) fn has_room(category: &Category, quantity: u32) -> bool {
     has_room_before_waiting(category, quantity, false)
 }
 
@@ -350,7 +350,7 @@ fn picks<S: Write>(
 
 /// Returns a seat that the caller locks or sells. If it was kept back, it is on sale now, but only for this order.
 /// One that a refund has left off sale stays so only if the order `may_expire`.
-pub(super) fn released<S: Write>(entry: &mut Entry<S>, id: TicketId, may_expire: bool) -> Result<Ticket, StoreError> {
+pub(crate) fn released<S: Write>(entry: &mut Entry<S>, id: TicketId, may_expire: bool) -> Result<Ticket, StoreError> {
     let mut ticket = entry.ticket_required(id)?;
     if ticket.withdrawn {
         let stays_off_sale = may_expire || ticket.refunded.is_none() || !entry.has(Feature::SoldSeats);

@@ -6,6 +6,7 @@
 //! - Since version 8, a seller refunds their own lines of an open show. `RefundSale` does so for all loose tickets.
 //! - Since version 11, `RefundSale` also refunds an issued order, on all its dates. A refund of all of it includes what
 //!   the box office owes already, as after a cancellation.
+//! - It also refunds a season order, however that was paid. All of such an order is its coming dates.
 //!
 //! Stories: "an organiser refunds an order", "an issued order is refunded on all its dates".
 
@@ -44,7 +45,10 @@ pub(crate) fn sale<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId,
     for show in &order.shows {
         entry.permitted_show(caller, *show, Permission::Refunds)?;
     }
-    let tickets: Vec<TicketId> = order.lines.iter().map(|line| line.ticket).collect();
+    let tickets: Vec<TicketId> = match (order.season(), part) {
+        (Some(_), RefundPart::All) => entry.coming_tickets(&order)?,
+        _ => order.lines.iter().map(|line| line.ticket).collect(),
+    };
     let reply = refund_within(entry, (id, order), &tickets, part)?;
     let is_repaid = |it| *part == RefundPart::All || matches!(reply, Reply::Refund { refund, .. } if refund == it);
     let has_repaid = entry.repay(id, |it, _| is_repaid(it), staff)?;

@@ -99,12 +99,13 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
             return Ok(false);
         }
         let price_minor = order.discount_at(at).map_or(line.price_minor, |discount| discount.price_before_minor);
-        if !has_price(entry, &ticket, price_minor)? || !entry.user_required(ticket.seller)?.in_good_standing() {
+        let is_offered = order.season().is_some() || has_price(entry, &ticket, price_minor)?;
+        if !is_offered || !entry.user_required(ticket.seller)?.in_good_standing() {
             return Ok(false);
         }
         tickets.push(ticket);
     }
-    Ok(entry.limits_allow(order, &tickets)? && shows_allow(entry, order, &tickets)?)
+    Ok(entry.limits_allow(order, &tickets)? && shows_allow(entry, order, &tickets)? && entry.seasons_allow(order)?)
 }
 
 /// Returns whether a ticket's event has ended, and its sale too, or its slot, or the last day that it names.

@@ -84,7 +84,7 @@ fn predecessors<'a>(
     renamed.into_iter().zip(new).map(|(renamed, price)| renamed.or_else(|| claim(&price.name))).collect()
 }
 
-fn check_rules(at: u32, price: &CategoryPrice) -> Result<(), PriceRefusal> {
+pub(crate) fn check_rules(at: u32, price: &CategoryPrice) -> Result<(), PriceRefusal> {
     let rules = &price.rules;
     let is_reversed = rules.from_ms.zip(rules.until_ms).is_some_and(|(from_ms, until_ms)| until_ms <= from_ms);
     if is_reversed || rules.from_ms.max(rules.until_ms) > Some(TIME_MS_MAX) {

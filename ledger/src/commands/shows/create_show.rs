@@ -76,7 +76,7 @@ pub(crate) fn run<S: Write>(
         stored_production: entry.has_productions().then(|| production.unwrap_or(ProductionId(id.0))),
         extras: ShowExtras { asks_name, ..extras.clone() },
         past: Default::default(),
-        tagged: ShowFields { questions, merged_into: None, slots: None, ..tagged.clone() },
+        tagged: ShowFields { questions, merged_into: None, seasons: None, slots: None, ..tagged.clone() },
         created_ms: entry.now_ms(),
     };
     entry.create_show(id, show)?;

@@ -2,7 +2,7 @@
 //!
 //! A draft may have more seats than one entry can remove. So its rows stay, and count against the organiser's limits,
 //! but no command or query finds them. Its pictures are removed, and its waiting room closes.
-//! A draft with imported tickets is rejected.
+//! A draft with imported tickets is rejected, and so is a date of a season.
 //!
 //! Story: "a draft and a category are deleted".
 
@@ -11,7 +11,7 @@ use crate::entities::{PictureSize, ShowStatus};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::ShowId;
-use crate::outcome::{Refusal, Reply};
+use crate::outcome::{Refusal, Reply, SeasonRefusal};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
@@ -21,6 +21,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId) -
     let show = own_show(entry, caller, id)?;
     if show.status != ShowStatus::Draft {
         return Err(Refusal::NotDraft.into());
+    }
+    if !show.seasons().is_empty() {
+        return Err(SeasonRefusal::HasDate.into());
     }
     let has_imports = entry.has(Feature::ImportedOrders);
     for category in show.categories.iter().filter(|_| has_imports) {

@@ -2,7 +2,7 @@
 
 pub(super) mod add_seats;
 pub(super) mod cancel_show;
-mod category_prices;
+pub(super) mod category_prices;
 pub(super) mod change_show;
 pub(super) mod create_show;
 mod days;

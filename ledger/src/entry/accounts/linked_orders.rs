@@ -87,6 +87,16 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
+    /// Opens a new order for a caller who is limited to linked ones, and has placed it by one of them.
+    pub fn link_own_order(&mut self, caller: &Caller, order: OrderId) -> Result<(), StoreError> {
+        let Ok((user, session)) = caller.session() else { return Ok(()) };
+        let key = keys::pair(user.0, session.0);
+        let mut row: Session = self.state.row_required(Table::Sessions, &key)?;
+        let Some(orders) = &mut row.tagged.orders else { return Ok(()) };
+        keep_latest(orders, order);
+        self.state.put(Table::Sessions, &key, &row)
+    }
+
     /// Ends the links to a guest's orders, so that they stay ended if the former address is set again.
     pub fn end_links(&mut self, guest: UserId) -> Result<(), StoreError> {
         if self.has(Feature::OrderLinks) {

@@ -47,6 +47,7 @@ impl<S: Write> Entry<'_, S> {
                 issued_orders.extend(ticket.bought_by().filter(|_| sold.order.issued.is_some()));
             }
         }
+        self.replace_cards_of(user)?;
         // Staff can read the codes of an issued order, and may have delivered them.
         if self.has(Feature::ReplacedCodeEvents) {
             for id in issued_orders {

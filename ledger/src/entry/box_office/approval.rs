@@ -26,6 +26,7 @@ impl<S: Write> Entry<'_, S> {
         Ok(match command {
             Command::IssueTickets(issue) => Some(issue.show),
             Command::IssueOrHold { order, .. } => Some(order.show),
+            Command::IssueSeason { order, .. } => self.season(order.season)?.map(|season| season.dates[0]),
             Command::ConfirmHold { confirmation, .. } => Some(confirmation.show),
             Command::RefundShowOrder { show, .. }
             | Command::RecordRepaid { show, .. }

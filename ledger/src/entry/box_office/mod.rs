@@ -42,12 +42,13 @@ impl<S: Write> Entry<'_, S> {
         Ok(order.ok_or(Refusal::OrderNotFound)?)
     }
 
-    /// Returns a sold order that staff have issued, if the cluster lets them refund it without naming a show.
+    /// Returns a sold order that is issued or of a season, if the cluster lets staff refund it without naming a show.
     pub fn order_on_all_dates(&self, id: OrderId) -> Result<Option<Order>, StoreError> {
         if !self.has(Feature::WholeIssuedRefunds) {
             return Ok(None);
         }
-        Ok(self.order(id)?.filter(|order| order.is_sold() && order.issued.is_some() && !order.shows.is_empty()))
+        let is_staffs = |order: &Order| order.issued.is_some() || order.season().is_some();
+        Ok(self.order(id)?.filter(|order| order.is_sold() && is_staffs(order) && !order.shows.is_empty()))
     }
 
     /// Returns a hold or a bank transfer, for staff who may issue its tickets. It has expired if it was due.

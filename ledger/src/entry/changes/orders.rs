@@ -5,6 +5,7 @@ use crate::entry::Entry;
 use crate::entry::emit::{order_event, order_event_with};
 use crate::entry::orders::bank_transfers;
 use crate::entry::payouts::deliveries;
+use crate::entry::seasons::rows::SeasonRows;
 use crate::event::{EventType, More, NamedRefund};
 use crate::id::{Id, OrderId};
 use crate::storage::keys;
@@ -37,6 +38,7 @@ impl<S: Write> Entry<'_, S> {
             self.put_user(order.user, &buyer);
         }
         self.add_lock(id, &order)?;
+        self.follow_season(id, &mut order, &SeasonRows::default())?;
         self.insert_deadline(order.deadline_ms, id.0)?;
         self.meta().orders += 1;
         let created = order_event(EventType::OrderCreated, id, &order);
@@ -50,7 +52,7 @@ impl<S: Write> Entry<'_, S> {
         self.meta().orders_live += 1;
         self.meta().locks_live += tickets as u64;
         let mut buyer = self.user_required(order.user)?;
-        buyer.locks_live += tickets as u32;
+        buyer.locks_live += order.counted_tickets();
         match Feature::InlineIndexes.enabled(self.state.meta.version) && buyer.locks.len() < LOCKS_IN_ROW_MAX {
             true => buyer.locks.push(id),
             false => self.state.mark(Table::LocksByUser, &keys::pair(order.user.0, id.0))?,
@@ -65,7 +67,7 @@ impl<S: Write> Entry<'_, S> {
         self.meta().orders_live -= 1;
         self.meta().locks_live -= tickets as u64;
         let mut buyer = self.user_required(order.user)?;
-        buyer.locks_live -= tickets as u32;
+        buyer.locks_live -= order.counted_tickets();
         match buyer.locks.iter().position(|lock| *lock == id) {
             Some(at) => drop(buyer.locks.remove(at)),
             None => self.state.unmark(Table::LocksByUser, &keys::pair(order.user.0, id.0))?,
@@ -99,6 +101,7 @@ impl<S: Write> Entry<'_, S> {
         let deliveries = deliveries::index_rows(id, order);
         let transfer = order.bank_transfer();
         let transfer_rows = bank_transfers::index_rows(id, order);
+        let season_rows = SeasonRows::of(id, order);
         self.keep_changes_dense(id.0, order.version, &mut order.last_changes)?;
         order.version = self.next_version(id.0, order.version);
         if was.holds_tickets() {
@@ -116,6 +119,7 @@ impl<S: Write> Entry<'_, S> {
         }
         self.reindex_payouts(&deliveries, &deliveries::index_rows(id, order))?;
         self.reindex_bank_transfer(&transfer_rows, &bank_transfers::index_rows(id, order))?;
+        self.follow_season(id, order, &season_rows)?;
         let holds = order.status.holds_tickets();
         assert!(was.holds_tickets() || !holds, "a lock that ended does not come back");
         assert!(

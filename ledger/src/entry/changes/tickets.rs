@@ -102,6 +102,7 @@ impl<S: Write> Entry<'_, S> {
         change(ticket);
         if holding == Holding::Free && ticket.holding != Holding::Free {
             self.mark_days(ticket)?;
+            self.taken_tickets.iter_mut().for_each(|taken| taken.push(id));
         }
         if !matches!(ticket.holding, Holding::Locked { .. }) {
             ticket.tagged.awaits_transfer = None;

@@ -220,7 +220,10 @@ impl<S: Write> Entry<'_, S> {
         let id = OrderId(self.mint());
         let shows = count_by_show(picks.iter().map(|pick| &pick.ticket));
         shows.iter().try_for_each(|(show, tickets)| self.use_pass(*show, user, *tickets))?;
-        let terms = self.frozen_terms(&picks)?;
+        let mut terms = self.frozen_terms(&picks)?;
+        for (terms, seat) in terms.iter_mut().zip(tagged.season.iter().flat_map(|it| it.seats.iter().cycle())) {
+            terms.price_name = Some(seat.price_name.clone());
+        }
         let lines = picks.iter().map(|pick| OrderLine {
             ticket: pick.id,
             title: pick.title.clone(),

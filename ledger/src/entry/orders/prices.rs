@@ -11,17 +11,18 @@ use crate::storage::store::{StoreError, Write};
 use crate::version::Feature;
 
 impl<S: Write> Entry<'_, S> {
-    /// Checks like [`check_on_sale`](Entry::check_on_sale), but lets a buyer with a code pass before the sale starts.
-    /// Returns the refusal that then applies to every price but a presale's.
+    /// Checks like [`check_on_sale`](Entry::check_on_sale), but lets a buyer with a code pass before the sale starts,
+    /// once its renewals have ended. Returns the refusal that then applies to every price but a presale's.
     pub fn check_sale_or_presale(
         &mut self,
         show: ShowId,
         user: UserId,
         code: Option<&str>,
     ) -> Result<Option<Refusal>, Stop> {
+        let now_ms = self.now_ms();
         match self.check_on_sale(show, user) {
             Err(Stop::Refused(early @ Refusal::NotOnSale { reason: Closed::NotStarted { .. }, .. }))
-                if code.is_some() =>
+                if code.is_some() && self.show_required(show)?.renewals_end_ms(now_ms).is_none() =>
             {
                 let is_own = self.show_required(show)?.organiser == Some(user);
                 if is_own { Err(Refusal::OwnShow.into()) } else { Ok(Some(early)) }

@@ -76,7 +76,8 @@ impl<S: Write> Entry<'_, S> {
         for (at, ticket) in tickets.iter().enumerate().filter(|(at, _)| order.lines[*at].price_minor > 0) {
             let Some(terms) = self.sale_terms(ticket, &policy)? else { continue };
             let (seller, ends_ms_min) = (ticket.seller, self.event_ends_ms(ticket)?);
-            match sales.iter_mut().find(|sale| (sale.seller, sale.terms) == (seller, terms)) {
+            let has_date = |sale: &Earning| order.season_date_of(sale.lines[0]) == order.season_date_of(at);
+            match sales.iter_mut().find(|sale| (sale.seller, sale.terms) == (seller, terms) && has_date(sale)) {
                 Some(sale) => {
                     sale.lines.push(at);
                     sale.ends_ms_min = sale.ends_ms_min.max(ends_ms_min);

@@ -30,7 +30,7 @@ fn bit(line: Option<u32>) -> u128 {
     1 << line.unwrap_or(0)
 }
 
-/// Adds the slots of the line `at`, unless its ticket has left the order.
+/// Adds the slots of the line `at`, unless its ticket has left the order. A season asks only for its first date.
 pub(crate) fn add_slots(
     slots: &mut Vec<Slot>,
     (id, order): (OrderId, &Order),
@@ -39,6 +39,9 @@ pub(crate) fn add_slots(
 ) {
     let ticket_id = order.lines[at].ticket;
     if order.is_sold() && (ticket.bought_by() != Some(id) || ticket.is_resold() || order.has_returned(ticket_id)) {
+        return;
+    }
+    if order.season_date_of(at) > 0 {
         return;
     }
     for question in show.all_questions().iter().filter(|question| category.is_covered_by(&question.categories)) {

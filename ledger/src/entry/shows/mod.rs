@@ -258,7 +258,7 @@ pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
 
 /// Returns why a show sells nothing at `now_ms`.
 pub(crate) fn why_closed(show: &Show, organiser_stands: bool, now_ms: u64) -> Option<Closed> {
-    match show.details.sale_starts_ms {
+    match show.details.sale_starts_ms.max(show.renewals_end_ms(now_ms)) {
         _ if show.status == ShowStatus::Draft => Some(Closed::Draft),
         _ if show.is_cancelled() => Some(Closed::Cancelled),
         _ if show.suspended => Some(Closed::Suspended),

@@ -38,7 +38,7 @@ pub struct Stake {
 }
 
 /// A job while an entry advances it.
-pub(super) struct RunningJob {
+pub(in crate::entry) struct RunningJob {
     pub show: ShowId,
     pub id: JobId,
     pub row: ShowJob,
@@ -152,9 +152,11 @@ impl<S: Write> Entry<'_, S> {
     /// Runs stages until they have read `budget` rows. A stage that reads fewer than it may has ended.
     fn advance(&mut self, job: &mut RunningJob, mut budget: usize) -> Result<(), StoreError> {
         let is_superseded = job.row.kind.is_superseded(job.id, self.show_required(job.show)?);
+        let of_season = self.season_job(job.id)?;
         while budget > 0 {
             let (rows, next) = match job.row.stage {
                 JobStage::Locked if is_superseded => (0, JobStage::Notices),
+                JobStage::Locked if of_season.is_some() => (0, JobStage::Sold),
                 JobStage::Locked if job.row.kind == JobKind::Cancellation => {
                     (self.end_locks(job, budget)?, JobStage::WaitingLists)
                 }
@@ -164,7 +166,10 @@ impl<S: Write> Entry<'_, S> {
                 JobStage::Sold if job.row.kind == JobKind::Cancellation => {
                     (self.refund_sold(job, budget)?, JobStage::Free)
                 }
-                JobStage::Sold => (self.collect_recipients(job, budget)?, JobStage::Notices),
+                JobStage::Sold => match of_season {
+                    Some(of_season) => (self.collect_holders(job, of_season, budget)?, JobStage::Notices),
+                    None => (self.collect_recipients(job, budget)?, JobStage::Notices),
+                },
                 JobStage::Free => (self.withdraw_free(job, budget)?, JobStage::Notices),
                 JobStage::Notices => (self.emit_notices(job, budget, is_superseded)?, JobStage::Done),
                 JobStage::Done => break,
@@ -181,7 +186,7 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Returns the next keys under `prefix`, and moves the job's cursor past them.
-    fn next_keys(
+    pub(in crate::entry) fn next_keys(
         &self,
         job: &mut RunningJob,
         table: Table,
@@ -284,7 +289,7 @@ impl<S: Write> Entry<'_, S> {
         })
     }
 
-    pub(super) fn update_recipient(
+    pub(in crate::entry) fn update_recipient(
         &mut self,
         job: &mut RunningJob,
         user: UserId,

@@ -21,7 +21,16 @@ pub fn commands() -> BoxedStrategy<Command> {
         (maybe(name()), code, weighted(0.1, decimal()), flags).prop_map(|(external_id, code, total, flags)| {
             let (replaces, standard_prices, tag) = flags;
             let (language, paid_again) = (tag.and_then(Language::parse), standard_prices);
-            IssueFields { external_id, code, total, replaces, standard_prices, language, paid_again }
+            IssueFields {
+                external_id,
+                code,
+                total,
+                replaces,
+                standard_prices,
+                language,
+                paid_again,
+                despite_renewal: None,
+            }
         })
     };
     let buyer = || (name(), weighted(0.3, text()), fields());
@@ -48,7 +57,7 @@ pub fn commands() -> BoxedStrategy<Command> {
     let late = (key(), key()).prop_map(|(known, barcode)| LateBarcode { known, barcode });
     let price = (key(), number()).prop_map(|(known, price_minor)| LatePrice { known, price_minor });
     let fields = (maybe(file()), weighted(0.2, vec(late, 0..2)), weighted(0.2, vec(price, 0..2)))
-        .prop_map(|(file, barcodes, prices)| ImportFields { file, barcodes, prices });
+        .prop_map(|(file, barcodes, prices)| ImportFields { file, barcodes, prices, despite_renewal: None });
     let import =
         (show(), import(), fields).prop_map(|(show, import, tagged)| Command::ImportOrders { show, import, tagged });
     let undo = (show(), file(), vec(key(), 0..3)).prop_map(|(show, file, keys)| Command::UndoImport {

@@ -86,7 +86,8 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                     seats.split(' ').map(|name| story.names.id(name).map(TicketId)).collect::<Fallible<_>>()?,
                 ),
             };
-            let tagged = ExchangeFields { leaves_add_ons: arguments.take_key("leave").map(drop) };
+            let tagged =
+                ExchangeFields { leaves_add_ons: arguments.take_key("leave").map(drop), despite_renewal: None };
             let exchange = Exchange { tickets: tickets(arguments, story)?, to, stock };
             Command::ExchangeTickets { show, order, exchange, tagged }
         }

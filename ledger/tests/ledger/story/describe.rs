@@ -130,6 +130,7 @@ impl Names {
             }),
             Reply::ShowJob { show, version, .. } => format!(" {} v{version}", self.of(show.0)),
             Reply::Show { show, version } => format!(" {} v{version}", self.of(show.0)),
+            Reply::Season { season, version } => format!(" {} v{version}", self.of(season.0)),
             Reply::Category { category, version } => format!(" {} v{version}", self.of(category.0)),
             Reply::Seats { added, existing } => format!(" {added} added, {existing} existing"),
             Reply::Tickets(tickets) => tickets.iter().fold(String::new(), |told, ticket| match ticket {
@@ -187,6 +188,7 @@ impl Names {
             AlreadyAdmitted { ticket: t, admitted_ms, gate } => {
                 format!("{} at {}, gate {gate:?}", ticket(t), time(*admitted_ms))
             }
+            Season(refusal) => self.season_refusal(refusal),
             about_shows => self.show_refusal(about_shows),
         };
         format!("{} {details}", refusal.code()).trim_end().into()
@@ -273,6 +275,7 @@ impl Names {
         let (more, silent) =
             if let More::Silent(more) = &event.more { (&**more, ", silent") } else { (&event.more, "") };
         let more = if let More::LineShows { more, .. } = more { more } else { more };
+        let more = if let More::Season { more, .. } = more { more } else { more };
         let (more, by_transfer) = match more {
             More::BankTransfer { pay_by_ms, due_minor, step, more } => {
                 let due = optional(", to repay", Some(due_minor).filter(|minor| **minor > 0));

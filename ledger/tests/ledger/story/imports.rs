@@ -59,7 +59,11 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         let name = format!("Buyer {number}");
         import.orders.push(ImportedOrder { external_id: Some(number.into()), name, email: email.clone(), tickets });
     }
-    Ok(Command::ImportOrders { show, import: Box::new(import), tagged: ImportFields { file, barcodes, prices } })
+    Ok(Command::ImportOrders {
+        show,
+        import: Box::new(import),
+        tagged: ImportFields { file, barcodes, prices, despite_renewal: None },
+    })
 }
 
 fn file_called(name: &str) -> ImportFile {

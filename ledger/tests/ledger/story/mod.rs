@@ -55,6 +55,7 @@ mod productions;
 mod receipts;
 mod refunds;
 mod rooms;
+mod seasons;
 mod seat_maps;
 mod show_views;
 mod shows;
@@ -259,6 +260,7 @@ impl<S: Write> Story<S> {
             Ok(Reply::Discount { discount, .. }) => self.names.number("d", discount.0),
             Ok(Reply::Place { place, .. }) => self.names.number("l", place.0),
             Ok(Reply::Show { show, .. }) => self.names.number("s", show.0),
+            Ok(Reply::Season { season, .. }) => self.names.number("season", season.0),
             Ok(Reply::Category { category, .. }) => self.names.number("c", category.0),
             _ => (),
         }

@@ -231,6 +231,6 @@ fn import(w: &World) -> Sent {
     let late = |_| LatePrice { known: key(), price_minor: w.any([0, 1_500, 1_500]) };
     let prices = w.has(Feature::LatePrices).then(|| (0..6).map(late).collect());
     let file = Some(import_file(w));
-    let tagged = if w.has(Feature::ImportFiles) { ImportFields { file, barcodes, prices } } else { none() };
+    let tagged = if w.has(Feature::ImportFiles) { ImportFields { file, barcodes, prices, ..none() } } else { none() };
     Some((staff, ImportOrders { show, import, tagged }))
 }

@@ -105,7 +105,7 @@ fn move_with_add_on(w: &World) -> Sent {
     let mut tickets: Vec<_> = w.order_of(order).kept_lines().map(|line| line.ticket).collect();
     tickets.retain(|it| *it != add_on || w.one_in(2));
     let exchange = Exchange { tickets, to, stock: ExchangeStock::Best(category) };
-    let tagged = ExchangeFields { leaves_add_ons: w.one_in(4).then_some(()) };
+    let tagged = ExchangeFields { leaves_add_ons: w.one_in(4).then_some(()), ..none() };
     Some((w.staff(row.seller)?, ExchangeTickets { show, order, exchange, tagged }))
 }
 

@@ -1,0 +1,3 @@
+//! Seasons: dates of one organiser whose seats are sold together.
+
+pub mod in_orders;
