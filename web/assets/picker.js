@@ -13,6 +13,7 @@
 //       data-add-on          it is an add-on, and no ticket
 //     #chosen                the list of the seats that are ticked on the map
 //     template[data-prices]  the choice of price for a seat of this category
+//     select[data-priced]    one ticket at the data-minor of its chosen option, or none
 //     #total                 the number of tickets and their sum, or the data-total of the chosen radio button
 
 import { keepChoice } from "./choice.js";
@@ -154,6 +155,10 @@ function totalWords(form) {
     if (replaced) add(input, replaced, -ticketsOf(input));
     else if (input.closest("[data-add-on]")) addOns += ticketsOf(input);
     else tickets += ticketsOf(input);
+  }
+  for (const option of form.querySelectorAll("[data-priced] [data-minor]:checked")) {
+    add(option, seatData(option, "minor"), 1, true);
+    tickets += 1;
   }
   const priced = [...counts].flatMap(([key, length]) => {
     const [category, steps, isNamed] = key.split("|");

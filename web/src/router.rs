@@ -48,6 +48,7 @@ fn around(api: Router, app: App) -> Router {
     // Polls are the same for all visitors, so they open no visit.
     let polls = PageRoutes::default()
         .page("/shows/{id}/seats/free", Load::Stream, shop::shows::live::free_seats)
+        .page("/seasons/{id}/free", Load::Stream, shop::shows::live::free_seats_of_season)
         .merge(shop::embed::routes())
         .finish(&pages);
     let routes =

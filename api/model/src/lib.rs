@@ -43,6 +43,7 @@ pub mod questions;
 pub mod refunds;
 pub mod rooms;
 pub mod sales;
+pub mod season_wording;
 pub mod seasons;
 pub mod seat;
 pub mod seat_maps;

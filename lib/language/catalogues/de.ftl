@@ -972,6 +972,47 @@ email-bank-confirmed = Vielen Dank. Der Veranstalter hat Ihre Überweisung best�
 email-bank-organiser-repays = Sie haben per Überweisung bezahlt, daher erstattet Ihnen der Veranstalter { $amount }.
 email-bank-still-waits = Ihre Bestellung bleibt für Ihre Überweisung reserviert. Zahlungsfrist: { $time }. Wenn Sie die Tickets nicht mehr möchten, stornieren Sie die Bestellung auf ihrer Seite.
 
+## Season tickets
+
+season-ticket = Dauerkarte
+season-ticket-name = Dauerkarte: { $name }
+season-count-tickets =
+    { $count ->
+        [one] { $count } Dauerkarte
+       *[other] { $count } Dauerkarten
+    }
+season-period = { $count } Termine, von { $first } bis { $last }
+season-dates = Termine
+season-one-card = Jeder Platz hat eine Karte, die an allen Terminen gilt.
+season-terms = Wird ein Termin abgesagt, erhalten Sie seinen Anteil am Preis zurück. Wird ein Termin verlegt, behalten Sie Ihren Platz und haben keinen Anspruch auf Erstattung.
+season-seat-is-taken = Einer dieser Plätze ist nicht mehr an allen Terminen frei, daher ist noch nichts reserviert. Wählen Sie einen anderen.
+season-renewals-only-until = Bis { $time } nur Verlängerungen
+season-holders-renew-first = Um Ihren Platz zu behalten, öffnen Sie Ihre frühere Bestellung und wählen Sie Verlängern. <link>Wir senden Ihnen gern den Link dazu.</link> Die übrigen Plätze kommen danach in den Verkauf.
+season-renew = Verlängern
+season-renew-name = Verlängern für { $name }
+season-seats-yours-until = Sie können Ihre Plätze bis { $time } verlängern. Danach kommen sie in den Verkauf.
+season-do-not-renew = Diesen Platz nicht verlängern
+season-seat-is-renewed = Dieser Platz ist schon in einer neuen Bestellung.
+season-seat-has-no-price = Dieser Platz hat in der neuen Saison derzeit keinen Preis. Bitte fragen Sie den Veranstalter.
+season-renew-rest-later = Eine Bestellung umfasst höchstens { $count } Plätze. Verlängern Sie die übrigen nach dem Bezahlen.
+season-tickets-are-yours =
+    { $count ->
+        [one] Die Dauerkarte gehört Ihnen.
+       *[other] Die { $count } Dauerkarten gehören Ihnen.
+    }
+season-card-number = Karte { $number }
+season-lost-card = Karte verloren?
+season-old-card-stops = Sie erhalten für diesen Platz eine neue Karte, hier und per E-Mail. Die bisherige gilt dann nicht mehr.
+season-new-card = Neue Karte
+season-card-is-replaced = Der Platz hat eine neue Karte. Die bisherige gilt nicht mehr.
+season-open-date-to-pass-on = Wenn Sie nicht kommen können, öffnen Sie den Termin, um sein Ticket weiterzugeben. Ihre Karte gilt weiter für alle anderen Termine.
+season-ticket-has-own-code = Eigenen Code dieses Termins verwenden
+season-card-opens-this-too = Auch Ihre Dauerkarte gilt für diesen Platz. Wenn Sie dieses Ticket weitergeben, gilt sie weiter für alle anderen Termine.
+email-season-use-these-cards = Hier sind Ihre Karten. Verwenden Sie diese, denn eine neue Karte ersetzt die bisherige ihres Platzes.
+email-season-renew = Verlängern Sie Ihre Plätze
+email-season-other-dates-stay = Ihre Dauerkarte gilt weiter für die übrigen Termine.
+email-season-card-stays-valid = Ihre Dauerkarte gilt auch weiter für diesen Termin.
+
 ## My tickets
 
 count-tickets =
@@ -1746,6 +1787,12 @@ refusal-payments_off = Dieser Shop nimmt hier keine Zahlungen an. Kaufen Sie Ihr
 refusal-idempotency_key_reused = Wir haben dieses Formular schon mit Ihrer ersten Eingabe ausgeführt. Prüfen Sie das Ergebnis, bevor Sie es erneut senden.
 refusal-incomplete_set = Dieses Ticket gilt für eine Gruppe und wird nur für alle zusammen verkauft. Prüfen Sie die Anzahl der Tickets.
 refusal-slot_closed = Diese Uhrzeit ist geschlossen. Wählen Sie eine andere.
+refusal-season_over = Diese Saison hat keinen kommenden Termin.
+refusal-season_room_active = Kein Verkauf, solange einer der Termine einen Warteraum hat.
+refusal-season_total_changed = Der Gesamtpreis hat sich inzwischen geändert. Noch ist nichts reserviert: Dies sind die aktuellen Preise.
+refusal-renewals_only = Derzeit können nur bisherige Inhaber ihre Plätze verlängern.
+refusal-renewal_over = Die Frist für Verlängerungen ist abgelaufen.
+refusal-not_renewable = Einer dieser Plätze ist schon verlängert, oder diese Bestellung berechtigt nicht dazu.
 refusal-sold_out = Es sind nicht mehr genug Tickets übrig.
 refusal-all_held = Die letzten Tickets sind reserviert. Unbezahlte kommen zurück: Versuchen Sie es bald erneut.
 refusal-guest_has_order = Sie haben schon Tickets reserviert. Bezahlen Sie sie, geben Sie sie frei oder melden Sie sich an.

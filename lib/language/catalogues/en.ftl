@@ -965,6 +965,47 @@ email-bank-confirmed = Thank you. The organiser has confirmed your bank transfer
 email-bank-organiser-repays = You paid by bank transfer, so the organiser repays your { $amount }.
 email-bank-still-waits = Your order is still held for your bank transfer, which is due by { $time }. If you no longer want the tickets, cancel the order on its page.
 
+## Season tickets
+
+season-ticket = Season ticket
+season-ticket-name = Season ticket: { $name }
+season-count-tickets =
+    { $count ->
+        [one] { $count } season ticket
+       *[other] { $count } season tickets
+    }
+season-period = { $count } dates, from { $first } to { $last }
+season-dates = Dates
+season-one-card = Each seat has one card, which opens the gate on every date.
+season-terms = If a date is cancelled, you get its share of the price back. If a date is moved, your seat moves with it, and you are not entitled to a refund.
+season-seat-is-taken = One of these seats is not free on every date any more, so nothing is held yet. Choose another.
+season-renewals-only-until = Only renewals until { $time }
+season-holders-renew-first = To keep your seat, open your earlier order and press Renew. <link>We can email you its link.</link> The seats that are left go on sale afterwards.
+season-renew = Renew
+season-renew-name = Renew for { $name }
+season-seats-yours-until = You can renew your seats until { $time }. Afterwards they go on sale.
+season-do-not-renew = Do not renew this seat
+season-seat-is-renewed = This seat is in a new order already.
+season-seat-has-no-price = This seat has no price in the new season at the moment. Please ask the organiser.
+season-renew-rest-later = One order takes at most { $count } seats. Renew the others once you have paid.
+season-tickets-are-yours =
+    { $count ->
+        [one] The season ticket is yours.
+       *[other] The { $count } season tickets are yours.
+    }
+season-card-number = Card { $number }
+season-lost-card = Lost this card?
+season-old-card-stops = You get a new card for this seat, here and by email. The earlier one no longer works.
+season-new-card = New card
+season-card-is-replaced = The seat has a new card. The earlier one no longer works.
+season-open-date-to-pass-on = If you cannot come, open the date to pass its ticket on. Your card stays valid for all other dates.
+season-ticket-has-own-code = Use this date’s own code
+season-card-opens-this-too = Your season ticket’s card also opens this seat. If you pass this ticket on, the card stays valid for all other dates.
+email-season-use-these-cards = Here are your cards. Use these, because a new card replaces the earlier one of its seat.
+email-season-renew = Renew your seats
+email-season-other-dates-stay = Your season ticket stays valid for its other dates.
+email-season-card-stays-valid = Your season ticket stays valid for this date.
+
 ## My tickets
 
 count-tickets =
@@ -1739,6 +1780,12 @@ refusal-payments_off = This shop takes no payments here. Buy your tickets from t
 refusal-idempotency_key_reused = We have carried this form out already, with what you typed first. Look at the result before you send it again.
 refusal-incomplete_set = This ticket is for a group, and is sold only for all of them together. Check the number of tickets.
 refusal-slot_closed = This time is closed. Choose another one.
+refusal-season_over = This season has no coming date.
+refusal-season_room_active = Not on sale while one of its dates has a waiting room.
+refusal-season_total_changed = The total has changed meanwhile. Nothing is held yet: these are the prices now.
+refusal-renewals_only = At the moment, only holders can renew their seats.
+refusal-renewal_over = The time for renewals is over.
+refusal-not_renewable = One of these seats is renewed already, or this order gives no right to it.
 refusal-sold_out = There are not enough tickets left.
 refusal-all_held = Other buyers hold the last tickets. Those that are not paid for come back: try again soon.
 refusal-guest_has_order = You already hold tickets. Pay for them or release them first, or sign in.

@@ -976,6 +976,47 @@ email-bank-confirmed = Gracias. El organizador ha confirmado tu transferencia.
 email-bank-organiser-repays = Pagaste por transferencia, así que el organizador te devuelve { $amount }.
 email-bank-still-waits = Tu pedido sigue reservado a la espera de tu transferencia, que vence el { $time }. Si ya no quieres las entradas, cancela el pedido en su página.
 
+## Season tickets
+
+season-ticket = Abono
+season-ticket-name = Abono: { $name }
+season-count-tickets =
+    { $count ->
+        [one] { $count } abono
+       *[other] { $count } abonos
+    }
+season-period = { $count } fechas, del { $first } al { $last }
+season-dates = Fechas
+season-one-card = Cada plaza tiene una tarjeta, que da acceso en todas las fechas.
+season-terms = Si se cancela una fecha, recuperas su parte del precio. Si una fecha cambia, conservas tu plaza y no tienes derecho a reembolso.
+season-seat-is-taken = Uno de estos asientos ya no está libre en todas las fechas, así que aún no hay nada reservado. Elige otro.
+season-renewals-only-until = Solo renovaciones hasta el { $time }
+season-holders-renew-first = Para conservar tu plaza, abre tu pedido anterior y pulsa Renovar. <link>Podemos enviarte su enlace.</link> Las plazas restantes salen después a la venta.
+season-renew = Renovar
+season-renew-name = Renovar para { $name }
+season-seats-yours-until = Puedes renovar tus plazas hasta el { $time }. Después salen a la venta.
+season-do-not-renew = No renovar esta plaza
+season-seat-is-renewed = Esta plaza ya está en un pedido nuevo.
+season-seat-has-no-price = Esta plaza no tiene precio en la nueva temporada por ahora. Pregunta al organizador.
+season-renew-rest-later = Un pedido admite como máximo { $count } plazas. Renueva las demás después de pagar.
+season-tickets-are-yours =
+    { $count ->
+        [one] El abono es tuyo.
+       *[other] Los { $count } abonos son tuyos.
+    }
+season-card-number = Tarjeta { $number }
+season-lost-card = ¿Has perdido esta tarjeta?
+season-old-card-stops = Recibes una tarjeta nueva para esta plaza, aquí y por correo. La anterior deja de funcionar.
+season-new-card = Nueva tarjeta
+season-card-is-replaced = La plaza tiene una tarjeta nueva. La anterior ya no funciona.
+season-open-date-to-pass-on = Si no puedes asistir, abre la fecha para ceder su entrada. Tu tarjeta sigue valiendo para las demás fechas.
+season-ticket-has-own-code = Usa el código propio de esta fecha
+season-card-opens-this-too = La tarjeta de tu abono también vale para esta plaza. Si cedes esta entrada, la tarjeta sigue valiendo para las demás fechas.
+email-season-use-these-cards = Aquí tienes tus tarjetas. Usa estas, porque una tarjeta nueva sustituye a la anterior de su plaza.
+email-season-renew = Renueva tus plazas
+email-season-other-dates-stay = Tu abono sigue valiendo para las demás fechas.
+email-season-card-stays-valid = Tu abono sigue valiendo para esta fecha.
+
 ## My tickets
 
 count-tickets =
@@ -1750,6 +1791,12 @@ refusal-payments_off = Esta tienda no acepta pagos aquí. Compra tus entradas al
 refusal-idempotency_key_reused = Ya hemos procesado este formulario con lo que escribiste primero. Revisa el resultado antes de enviarlo de nuevo.
 refusal-incomplete_set = Esta entrada es para un grupo y solo se vende para todos juntos. Revisa el número de entradas.
 refusal-slot_closed = Esta hora está cerrada. Elige otra.
+refusal-season_over = Esta temporada no tiene más fechas.
+refusal-season_room_active = No está a la venta mientras una de sus fechas tenga sala de espera.
+refusal-season_total_changed = El total ha cambiado. Aún no hay nada reservado: estos son los precios actuales.
+refusal-renewals_only = Por ahora solo los abonados pueden renovar sus plazas.
+refusal-renewal_over = El plazo de renovación ha terminado.
+refusal-not_renewable = Una de estas plazas ya está renovada, o este pedido no da derecho a ella.
 refusal-sold_out = No quedan suficientes entradas.
 refusal-all_held = Las últimas entradas están reservadas. Las que no se paguen volverán: inténtalo pronto.
 refusal-guest_has_order = Ya tienes entradas reservadas. Págalas, libéralas o inicia sesión.

@@ -6,6 +6,7 @@ use holdfast_model::amounts::price;
 use holdfast_model::days::DayView;
 use holdfast_model::display::ShowNotes;
 use holdfast_model::passes::CalendarKey;
+use holdfast_model::season_wording::{by_card, period};
 use holdfast_model::times::ms;
 use holdfast_printing::{Code, calendar, pdf, receipt};
 
@@ -30,11 +31,17 @@ impl Attachments {
     /// omitted: the email still links to the tickets. `sender` is the address that it comes from.
     pub(super) fn of(content: &EmailContent, brand: &Brand, sender: &str) -> Attachments {
         let (mut files, mut pages) = (Attachments::default(), Vec::new());
-        for pass in content.passes.iter().flatten() {
-            match Code::of_ticket(&content.site, &pass.code) {
+        let (passes, has_cards) = (content.passes.as_deref().unwrap_or_default(), content.has_cards());
+        for opened in by_card(passes, |pass| pass.card.as_ref().filter(|_| has_cards)) {
+            let (pass, card) = (opened[0], opened[0].card.as_ref().filter(|_| has_cards));
+            match card.map_or_else(|| Code::of_ticket(&content.site, &pass.code), |card| Code::new(&card.number)) {
                 Ok(code) => {
                     files.pictures.push((pass.ticket_id, code.png()));
-                    pages.push(page(content, pass, code));
+                    let page = page(content, pass, code);
+                    pages.push(match card {
+                        Some(card) => card.printed(page, period(opened.iter().map(|pass| &pass.seat))),
+                        None => page,
+                    });
                 }
                 Err(error) => tracing::warn!("email {} lacks a code: {error}", content.name),
             }

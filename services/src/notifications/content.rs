@@ -98,6 +98,8 @@ pub(super) struct Group {
     pub(super) days: BTreeMap<u32, DayView>,
     /// Whether one of its tickets is for all days.
     has_all_days: bool,
+    /// It stands for all dates of a season, and `show` is the first.
+    pub(super) is_season: bool,
 }
 
 impl Group {
@@ -112,6 +114,7 @@ impl Group {
             lines: Vec::new(),
             days: BTreeMap::new(),
             has_all_days: false,
+            is_season: false,
         }
     }
 

@@ -13,6 +13,7 @@ mod alerts;
 #[cfg(not(madsim))]
 mod attachments;
 mod brand;
+mod cards;
 mod content;
 mod daily_limit;
 mod delivery;

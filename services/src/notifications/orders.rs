@@ -158,7 +158,11 @@ impl Order {
         let of_sellers =
             self.tickets.iter().filter(|it| tickets.is_empty() || tickets.iter().any(|own| own.id == it.id));
         let sellers = of_sellers.filter_map(|ticket| ticket.seller).collect();
-        Purchase { order: Some(self.id), total, is_free, sellers, ..listed(lines) }
+        let purchase = Purchase { order: Some(self.id), total, is_free, sellers, ..listed(lines) };
+        match self.season.as_ref().filter(|_| tickets.len() == self.tickets.len()) {
+            Some(season) => purchase.of_season(season, self.period(), self.currency),
+            None => purchase,
+        }
     }
 
     /// Returns the part of the order that each seller has sold.

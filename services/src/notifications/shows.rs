@@ -59,7 +59,11 @@ pub(super) async fn described(api: &Signed, mut content: EmailContent) -> Result
         group.venue = show.address_of(&group.venue);
         if has_tickets {
             let notes = notes(show, content.time_ms);
-            group.notes = if group.own_days().is_some() { notes.of_day_ticket() } else { notes };
+            group.notes = match group.own_days() {
+                _ if group.is_season => notes.of_season(),
+                Some(_) => notes.of_day_ticket(),
+                None => notes,
+            };
         }
     }
     content.reply_to = contact(&content);

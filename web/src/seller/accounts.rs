@@ -260,6 +260,6 @@ impl CsvRows for BookingRows {
 async fn file(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let Period { zone, from, until } = TypedPeriod::of(&visit, &uri).await.read()?;
-    let list = csv_file::List { path: "/api/sales/bookings", filter: vec![("from", from), ("until", until)] };
+    let list = csv_file::List { path: "/api/sales/bookings".into(), filter: vec![("from", from), ("until", until)] };
     csv_file::download(&visit.api, list, BookingRows(zone), "attachment; filename=\"accounts.csv\"").await
 }

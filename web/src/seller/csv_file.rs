@@ -24,7 +24,7 @@ pub trait CsvRows: Send + 'static {
 
 /// A list of the API.
 pub struct List {
-    pub path: &'static str,
+    pub path: String,
     /// The parameters of its query.
     pub filter: Vec<(&'static str, String)>,
 }

@@ -10,6 +10,7 @@ mod organiser;
 mod payouts;
 mod refund_requests;
 mod room;
+mod seasons;
 pub mod selling;
 mod webhooks;
 
@@ -48,6 +49,7 @@ pub fn routes() -> PageRoutes {
         .form("/sell/shows/{id}/room", "/save", Load::Exempt, room::save)
         .form("/sell/shows/{id}/room", "/close", Load::Exempt, room::close)
         .merge(box_office::routes())
+        .merge(seasons::routes())
         .merge(changes::routes())
         .merge(accounts::routes())
         .merge(payouts::routes())

@@ -5,8 +5,9 @@ use holdfast_language::t;
 use holdfast_language::{Message, message};
 use holdfast_model::labels::in_one_line;
 use holdfast_model::orders::lines::row_label;
+use holdfast_model::seasons::{OrderSeasonView, OrderSeatView};
 
-use crate::ui::money;
+use crate::ui::money::{self, AmountExt};
 use crate::ui::views::{Card, Line, Order, Show};
 use crate::ui::visit::Visit;
 
@@ -79,8 +80,35 @@ impl Checkout {
             offers_transfers: organised.is_some_and(|show| show.bank_transfer.is_some()),
             refunds_ended: organised.is_some_and(|show| show.refunds_ended(visit.now_ms())),
         };
-        (checkout, refund_rule)
+        match &order.season {
+            Some(season) => (checkout.of_season(order, season), season_rule(organised)),
+            None => (checkout, refund_rule),
+        }
     }
+
+    /// Lists the seats in place of the lines, and leaves out what holds only for the first date.
+    fn of_season(self, order: &Order, season: &OrderSeasonView) -> Checkout {
+        let item = |seat: &OrderSeatView| Item {
+            name: seat.label(),
+            each: String::new(),
+            total: seat.price.shown(order.currency.code()),
+        };
+        Checkout {
+            items: season.seats.iter().map(item).collect(),
+            is_cancelled: order.is_for_cancelled_shows(),
+            takes_code: false,
+            add_ons: None,
+            refunds_ended: false,
+            offers_transfers: false,
+            ..self
+        }
+    }
+}
+
+/// Returns a season's rule for refunds, with the organiser's own words for its first date.
+fn season_rule(first: Option<&Show>) -> String {
+    let own = first.and_then(|show| show.refund_rule.as_deref()).unwrap_or(t!("event-organiser-decides-each-refund"));
+    format!("{}\n{own}", t!("season-terms"))
 }
 
 fn notes(order: &Order) -> Vec<(String, String)> {

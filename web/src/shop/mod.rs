@@ -25,6 +25,7 @@ mod questions;
 pub mod refund_form;
 mod resale;
 pub mod room;
+pub mod seasons;
 pub mod shows;
 pub mod sign;
 mod test_cards;
@@ -74,4 +75,5 @@ pub fn routes() -> PageRoutes {
         .page("/shows/{id}/resale", Load::Look, resale::show)
         .form("/shows/{id}/resale", "/hold", Load::Begin, resale::hold)
         .merge(room::routes())
+        .merge(seasons::routes())
 }

@@ -14,6 +14,7 @@ use holdfast_model::bookings::ReceiptView;
 use holdfast_model::listings::RemarksView;
 use holdfast_model::orders::lines::Counted;
 use holdfast_model::questions::KindName;
+use holdfast_model::seasons::RenewalView;
 use holdfast_model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_printing::receipt::Receipt;
 use http::{StatusCode, Uri};
@@ -62,6 +63,7 @@ pub(super) struct OrderPage {
     /// An expired order of the buyer, which its open payment may still complete.
     pending_order_id: Option<OrderId>,
     bought: Vec<Held>,
+    renewals: Vec<RenewalView>,
     history: Vec<Change>,
     receipts: Vec<Receipt>,
     form_state: FormState,
@@ -253,6 +255,9 @@ impl OrderPage {
 
     /// Returns the page on which the buyer looks for as many tickets again, if all were for one event.
     fn event_page(&self) -> Option<String> {
+        if let Some(season) = &self.order.season {
+            return Some(format!("/seasons/{}", season.id));
+        }
         let mut events = self.order.tickets.iter().map(|line| event_page(&line.seat));
         let first = events.next()??;
         let is_many = self.order.tickets.len() > 1 || self.order.tickets[0].seat.show_id.is_some();
@@ -339,6 +344,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         "done=cancelled" => t!("order-tickets-released-nothing-charged"),
         "done=address" => t!("order-address-corrected-tickets-on"),
         "done=link" => t!("bank-link-sent"),
+        "done=card" => t!("season-card-is-replaced"),
         "done=name" => t!("order-your-name-is-saved"),
         "done=next-price" => t!("order-not-enough-tickets-were"),
         "done=other-seats" => {
@@ -388,7 +394,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         includes_tax,
         bank_offer,
         payment_request,
-        renewals: _,
+        renewals,
     } = whole?.json()?;
     if (order.undone_names().is_some() || order.is_voided()) && order.money_refunds().is_empty() {
         history.retain(|change| change.event != EventType::OrderRefunded.name());
@@ -426,6 +432,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         is_payment_open,
         card_amount,
         bought,
+        renewals,
         history,
         receipts: receipts.iter().map(ReceiptView::in_current_language).collect(),
         form_state,

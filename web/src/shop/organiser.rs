@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_model::organisers::SellerView;
+use holdfast_model::seasons::SeasonView;
 use http::Uri;
 
 use super::catalogue::Catalogue;
@@ -16,12 +17,14 @@ use crate::ui::views::Card;
 use crate::ui::visit::Visit;
 
 const CARDS_PER_PAGE: usize = 48;
+const SEASONS_MAX: usize = 20;
 
 #[derive(Template)]
 #[template(path = "organiser.html")]
 struct OrganiserPage {
     chrome: Chrome,
     seller: SellerView,
+    seasons: Vec<SeasonView>,
     cards: Vec<Card>,
     next: Option<String>,
     /// They have more events than all pages list.
@@ -32,6 +35,13 @@ struct OrganiserPage {
 fn with_query(card: Card, query: &str) -> Card {
     let dates = card.dates.into_iter().map(|date| with_query(date, query)).collect();
     Card { path: card.path + query, dates, ..card }
+}
+
+/// Returns those of an organiser's newest seasons that have a coming date. The page works without them.
+async fn seasons(visit: &Visit, id: &str) -> Vec<SeasonView> {
+    let response = visit.shared_response(&format!("/api/seasons?organiserId={id}&limit={SEASONS_MAX}")).await;
+    let seasons: Vec<SeasonView> = response.and_then(|response| response.json()).unwrap_or_default();
+    seasons.into_iter().filter(|season| season.first_show_id.is_some()).collect()
 }
 
 /// `GET /organisers/{id}`. Its links pass a `code` on to the shows, which check it.
@@ -49,6 +59,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     ok(&OrganiserPage {
         chrome: Chrome::new(&visit, "home").paused(catalogue.paused),
         seller,
+        seasons: if after == 0 { seasons(&visit, &id).await } else { Vec::new() },
         cards: cards.map(|card| with_query(card, &query(&[(CODE, &code)]))).collect(),
         next: (end < productions.len()).then(link),
         is_cut: catalogue.is_cut && end >= productions.len(),

@@ -102,8 +102,8 @@ impl<'a> OrderView<'a> {
     /// Returns what tells a ticket apart from the order's others.
     pub fn ticket_name(&self, line: &LineView<'a>) -> String {
         let short = self.shared_event().map(|_| line.short_name()).filter(|name| !name.is_empty());
-        let date =
-            line.seat.starts().filter(|_| !self.dates().is_empty()).map(|starts| starts.local).unwrap_or_default();
+        let has_dates = self.season.is_some() || !self.dates().is_empty();
+        let date = line.seat.starts().filter(|_| has_dates).map(|starts| starts.local).unwrap_or_default();
         let holder = line.holder_name.as_deref().unwrap_or_default().into();
         let parts = [holder, line.title.to_string(), line.seat.place_beside(&line.title), date];
         short.unwrap_or_else(|| in_one_line(&parts))
@@ -180,7 +180,11 @@ impl<'a> OrderView<'a> {
             })
         };
         let is_gone = |line: &LineView<'a>| matches!(line.custody.as_deref(), Some("transferred" | "resold"));
-        self.unrefunded_tickets().into_iter().filter(|line| !is_refused(line) && !is_gone(line)).collect()
+        let is_past = |line: &LineView<'a>| self.season.is_some() && line.seat.starts_ms() < Some(ms(self.server_time));
+        self.unrefunded_tickets()
+            .into_iter()
+            .filter(|line| !is_refused(line) && !is_gone(line) && !is_past(line))
+            .collect()
     }
 
     /// Returns the next time at which a refusal ends.

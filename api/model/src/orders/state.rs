@@ -84,6 +84,9 @@ impl<'a> OrderView<'a> {
 
     /// `Hamlet · 2 tickets`, or the title of the only ticket.
     pub fn title(&self) -> String {
+        if let Some(season) = &self.season {
+            return season.title();
+        }
         let [first, rest @ ..] = self.tickets.as_slice() else { return t!("order").into() };
         let count = self.tickets.len();
         match self.shared_event().and_then(|seat| seat.event_name.as_ref()) {
@@ -123,8 +126,12 @@ impl<'a> OrderView<'a> {
         self.tickets.chunk_by(|one, other| row(one) == row(other)).map(row_label).collect::<Vec<_>>().join("; ")
     }
 
-    /// Returns each date with its tickets, if an exchange has given it several dates of a production.
+    /// Returns each date with its tickets, if an exchange has given it several dates of a production. A season order
+    /// has its period, and then its seats.
     pub fn dates(&self) -> Vec<String> {
+        if let Some(season) = &self.season {
+            return [self.period()].into_iter().chain(season.seats.iter().map(|seat| seat.label())).collect();
+        }
         let mut dates = BTreeMap::<_, Vec<&LineView<'a>>>::new();
         for line in self.tickets.iter().filter(|line| line.category.category_name.is_some()) {
             dates.entry(line.seat.starts_at.map(ms)).or_default().push(line);
@@ -259,7 +266,9 @@ impl<'a> OrderView<'a> {
 
     /// Returns the heading about the order's cancelled shows; `None` if it has none.
     pub fn cancellation_heading(&self) -> Option<String> {
-        let cancelled = self.tickets.iter().find(|line| line.show_cancelled)?;
+        // A season order lists its dates, each with its state.
+        let is_news = self.season.is_none() || self.is_for_cancelled_shows();
+        let cancelled = self.tickets.iter().find(|line| line.show_cancelled && is_news)?;
         let others = Vec::from_iter(self.tickets.iter().filter(|line| !line.show_cancelled));
         Some(match (&cancelled.seat.event_name, cancelled.seat.starts()) {
             (name, Some(starts)) if others.iter().any(|line| line.seat.event_name == *name) => {

@@ -219,7 +219,8 @@ impl ShowView<'_> {
 
     /// Returns why it sells nothing, whatever its stock.
     pub fn closed_label(&self) -> Option<String> {
-        Some(match (self.closed?, &self.sale_starts_at) {
+        let opens_at = self.sale_starts_at.into_iter().chain(self.renewals_until).max_by_key(|at| ms(*at));
+        Some(match (self.closed?, &opens_at) {
             (SaleClosed::Draft, _) => t!("draft").into(),
             (SaleClosed::NotStarted, Some(start)) => {
                 let start = self.at_venue(start);

@@ -18,6 +18,7 @@ mod payouts;
 mod prelude;
 mod refunds;
 mod resent;
+mod seasons;
 mod summaries;
 mod transfers;
 mod waiting;

@@ -22,6 +22,7 @@ use tokio::time::Instant;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::prelude::*;
+use super::seasons;
 use super::waiting::WAITING;
 use crate::notifications::content::{CancelledEntry, Group};
 use crate::notifications::format::Details;
@@ -81,6 +82,8 @@ impl Notices {
         let listed =
             Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| without_tickets(&show, notice.show_id)) };
         let facts = read_show(&mailer.api, notice.show_id).await?;
+        let is_change = matches!(notice.kind, NoticeKind::Move | NoticeKind::Cancellation);
+        let has_season = is_change && seasons::is_for_holder(mailer, notice).await?;
         let mut content = match notice.kind {
             NoticeKind::Cancellation if notice.order_id.is_none() && notice.tickets_held == 0 => {
                 let content =
@@ -91,10 +94,14 @@ impl Notices {
             NoticeKind::Cancellation => {
                 let cancelled_entries =
                     calendar_entries(mailer, notice, show.details(notice.show_id), facts.as_ref()).await?;
-                EmailContent { cancelled_entries, ..cancelled(about, notice, &show, listed) }
+                let content = EmailContent { cancelled_entries, ..cancelled(about, notice, &show, listed) };
+                if has_season { content.says(t!("email-season-other-dates-stay")) } else { content }
             }
-            NoticeKind::Move => moved(about, notice, &show, facts.as_ref(), listed, now_ms),
-            NoticeKind::Message => message(about, notice, &show, listed),
+            NoticeKind::Move => moved(about, (notice, has_season), &show, facts.as_ref(), listed, now_ms),
+            NoticeKind::Message => match &show.season {
+                Some(season) => seasons::letter((MESSAGE, about), notice, (&show, season), listed),
+                None => message(about, notice, &show, listed),
+            },
             NoticeKind::Reminder if held.is_empty() || now_ms >= ms(show.starts_at) => return Ok(()),
             NoticeKind::Reminder => reminder(about, notice, &show, listed),
         };
@@ -225,7 +232,7 @@ fn cancelled(about: About<'_>, notice: &Notice, show: &AnnouncementView, listed:
 
 fn moved(
     about: About<'_>,
-    notice: &Notice,
+    (notice, has_season): (&Notice, bool),
     show: &AnnouncementView,
     facts: Option<&Show>,
     listed: Purchase,
@@ -253,6 +260,7 @@ fn moved(
     };
     let may_return = notice.order_id.is_some() && notice.tickets_held > 0 && !notice.free;
     let content = match show.refunds_end_at.filter(|end| may_return && now_ms < ms(*end)) {
+        _ if has_season && notice.tickets_held > 0 => content.says(t!("email-season-card-stays-valid")),
         Some(end) => content.says(t!("email-if-cannot-come-ask", time = show.time(end))),
         None => content,
     };

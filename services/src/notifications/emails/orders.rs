@@ -82,6 +82,7 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
     let content =
         if order.has_date() && !order.is_issued() { content.says(t!("order-terms-no-withdrawal")) } else { content };
     let content = mailer.with_tickets(order.user_id, content, &order.ticket_ids(), Some(order.id)).await?;
+    let content = if order.season.is_some() { content.says(t!("season-one-card")).with_cards() } else { content };
     let lacks_answers = content.passes.iter().flatten().any(|pass| pass.lacks_answers);
     let content = if lacks_answers { content.says(t!("email-organiser-needs-answers")) } else { content };
     let show = match order.show() {

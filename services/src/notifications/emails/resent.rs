@@ -18,20 +18,25 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 }
 
 async fn resend(mailer: &Mailer, about: About<'_>, user: UserId, order: Option<OrderId>) -> Result<(), HandlerError> {
+    let begin = |subject| EmailContent::new(RESENT, about, subject, t!(REQUESTED));
+    if let Some(order) = order
+        && let Some(content) = super::seasons::resent(mailer, begin, about, (user, order)).await?
+    {
+        return mailer.send(user, &content).await;
+    }
     let held = mailer.api.get::<Vec<PassView>>(&format!("/api/services/users/{user}/tickets?upcoming=true")).await;
     let held = found(held)?.into_iter().flatten().filter(|held| order.is_none_or(|order| held.order_id == order));
     let tickets: Vec<TicketId> = held.map(|held| held.ticket_id).collect();
     let opens = order.map_or(Opens::All, Opens::order);
     let Some(purchase) = mailer.tickets(&tickets).await? else {
-        let content = EmailContent::new(RESENT, about, t!("email-your-tickets-and-orders").into(), t!(REQUESTED));
+        let content = begin(t!("email-your-tickets-and-orders").into());
         let content = if order.is_none() { content.says(t!("email-link-leads-orders-address")) } else { content };
         let content = content.leads_in(about, t!("email-show-your-orders"), "/orders", opens);
         return mailer.send(user, &content).await;
     };
-    let content =
-        EmailContent::new(RESENT, about, t!("email-your-tickets-event", event = purchase.event), t!(REQUESTED))
-            .says(t!("email-here-tickets-again-use"))
-            .lists(purchase)
-            .leads_in(about, t!("email-show-your-tickets"), "/my/tickets", opens);
-    mailer.send_with_tickets(user, content, &tickets, None).await
+    let content = begin(t!("email-your-tickets-event", event = purchase.event))
+        .says(t!("email-here-tickets-again-use"))
+        .lists(purchase)
+        .leads_in(about, t!("email-show-your-tickets"), "/my/tickets", opens);
+    mailer.send(user, &mailer.with_tickets(user, content, &tickets, None).await?.with_cards()).await
 }

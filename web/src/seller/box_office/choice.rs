@@ -232,5 +232,5 @@ pub fn body(form: &Form) -> Result<Value, PageError> {
     if let (Ok(minor), Ok(currency)) = (form.get("total").parse(), form.get("currency").parse()) {
         body["total"] = json!(Amount::new(minor, currency));
     }
-    Ok(body)
+    Ok(super::renewable::confirmed(form, body))
 }

@@ -14,6 +14,7 @@ use serde_json::json;
 use super::bank_transfers;
 use super::choice::{self, Offer};
 use super::proposal::{self, Proposed};
+use super::renewable::Renewable;
 use super::shows::read_show;
 
 use crate::client::api::{encoded, parameter, query};
@@ -80,6 +81,7 @@ struct CounterPage {
     applied: String,
     /// The organiser has an account to which customers can transfer, and the show has not begun.
     takes_transfers: bool,
+    renewable: Renewable,
     form_state: FormState,
     key: String,
     notice: &'static str,
@@ -124,6 +126,7 @@ impl CounterPage {
             proposed: None,
             applied: String::new(),
             takes_transfers,
+            renewable: Renewable::default(),
             form_state,
             key,
             notice: "",
@@ -279,7 +282,8 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
         Err(error) if error.is_correctable() => {
             let shown = CounterPage::read(&visit, &id, view_of(form.fields()), "").await?;
             let shown = shown.with_typed(&visit, form.refused(&error)).await?;
-            page(error.status, &CounterPage { alert: reason(&visit, &error).await, ..shown })
+            let (alert, renewable) = (reason(&visit, &error).await, Renewable::of(&error));
+            page(error.status, &CounterPage { alert, renewable, ..shown })
         }
         Err(error) => Err(error),
     }

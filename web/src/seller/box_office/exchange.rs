@@ -10,6 +10,7 @@ use serde_json::json;
 
 use super::choice::chosen_seats;
 use super::order_path::{Ids, path};
+use super::renewable::{self, Renewable};
 use super::shows::read_show;
 use crate::client::error::PageError;
 use crate::seller::selling::date_list::DateList;
@@ -55,6 +56,7 @@ struct ExchangePage {
     list: DateList,
     target: Show,
     map: Option<SeatMap>,
+    renewable: Renewable,
     form_state: FormState,
     key: String,
     alert: String,
@@ -85,7 +87,8 @@ impl ExchangePage {
         };
         let (chrome, form_state, key) =
             (Chrome::new(visit, back_office::ORDERS), FormState::of_owned(old), fresh_key());
-        Ok(ExchangePage { chrome, show, order, list, target, map, form_state, key, alert: String::new() })
+        let (renewable, alert) = Default::default();
+        Ok(ExchangePage { chrome, show, order, list, target, map, renewable, form_state, key, alert })
     }
 
     /// A new form has all tickets ticked.
@@ -158,12 +161,14 @@ pub async fn save(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Resp
     };
     // The form has asked about each add-on.
     let body = json!({ "ticketIds": Vec::from_iter(sent.all("old")), "to": to, "leaveAddOns": visit.is_raised });
+    let body = renewable::confirmed(&form, body);
     let key = form.key_for(&["old", "seat", "ticket", "category"]);
     match visit.api.post(format!("/api{}/exchange", path(&ids)), body).once(&key).send().await {
         Ok(_) => Ok(go(&format!("/sell{}?done=exchange", path(&(target.to, ids.1))))),
         Err(error) if error.is_correctable() => {
             let shown = ExchangePage::read(&visit, &ids, target).await?;
-            page(error.status, &ExchangePage { form_state: sent, alert: shown.refusal(&error), ..shown })
+            let (alert, renewable) = (shown.refusal(&error), Renewable::of(&error));
+            page(error.status, &ExchangePage { form_state: sent, alert, renewable, ..shown })
         }
         Err(error) => Err(error),
     }

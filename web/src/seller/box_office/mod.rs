@@ -16,6 +16,8 @@ mod order_reading;
 mod order_stakes;
 mod orders;
 mod proposal;
+pub mod renewable;
+mod season_order;
 mod shows;
 mod totals;
 
@@ -41,6 +43,7 @@ pub fn routes() -> PageRoutes {
         .page("/sell/shows/{id}/orders/{order}/exchange", Load::Exempt, exchange::show)
         .form("/sell/shows/{id}/orders/{order}/exchange", "", Load::Exempt, exchange::save)
         .merge(order_forms::routes())
+        .merge(season_order::routes())
         .merge(operator_forms::routes())
         .page("/sell/shows/{id}/orders/{order}/payment-request.pdf", Load::Exempt, bank_transfers::pdf)
         .form("/sell/shows/{id}/orders/{order}", "/confirm", Load::Exempt, bank_transfers::confirm)

@@ -8,6 +8,7 @@ use holdfast_events::wire::refunds::{RefundChannel, RefundHold};
 use holdfast_language::Locale;
 use holdfast_model::deliveries::DeliveryHoldName;
 use holdfast_model::refunds::RefundView;
+use holdfast_model::seasons::RenewalView;
 use http::Uri;
 
 use super::operator_details::OperatorDetails;
@@ -15,6 +16,7 @@ use super::order_notice::notice;
 use super::order_path::{Ids, OrderPath, path};
 use super::order_reading::VisibleOrder;
 use super::order_stakes::Stakes;
+use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -82,6 +84,8 @@ struct OrderPage {
     all_dates: Option<Order>,
     show: Option<Show>,
     operator: Option<OperatorDetails>,
+    /// The seasons in which staff can renew it.
+    renewals: Vec<RenewalView>,
     /// The visitor has come as an operator, or is nothing else here.
     as_operator: bool,
     /// The link to this page asks for the form of a refund.
@@ -99,12 +103,17 @@ impl OrderPage {
         let chrome = Chrome::new(visit, if as_operator { "operator" } else { back_office::ORDERS });
         let (opens_refund, form_state, notice, alert) = Default::default();
         let key = fresh_key();
+        let renewals = match show.is_some() && visit.is_raised && (order.season.is_some() || order.imported) {
+            true => visit.api.get(format!("/api/orders/{}/renewals", order.id)).uncounted().json_or_default().await,
+            false => Vec::new(),
+        };
         Ok(OrderPage {
             chrome,
             order,
             all_dates,
             show,
             operator,
+            renewals,
             as_operator,
             opens_refund,
             form_state,
@@ -125,6 +134,12 @@ impl OrderPage {
     /// Returns the address of the staff's forms. Empty for other visitors.
     fn staff_path(&self) -> String {
         self.show.as_ref().map(|show| format!("/sell{}/orders/{}", show.path(), self.order.id)).unwrap_or_default()
+    }
+
+    fn renewal_path(&self, renewal: &RenewalView) -> String {
+        let [name, email] = [&self.order.name, &self.order.email].map(|text| text.as_deref().unwrap_or_default());
+        let asked = query(&[("renews", &self.order.id.to_string()), ("name", name), ("email", email)]);
+        format!("/sell/seasons/{}/box-office{asked}", renewal.season_id)
     }
 
     fn operator_path(&self) -> String {

@@ -55,6 +55,13 @@ fn of_other_action(order: &Order, done: &str) -> &'static str {
             "The tickets are exchanged. The new ones are on their way to the buyer."
         }
         "exchange" => "The tickets are exchanged. Print the new ones, because the old codes no longer work.",
+        "season" => "The season tickets are issued. Print their cards below.",
+        "card" if order.email.is_some() && !order.email_rejected => "The new card is on its way to the buyer.",
+        "card" => "The seat has a new card. Print it, because the earlier one no longer works.",
+        "season-relisted" => "The coming dates are refunded, and their tickets go on sale again.",
+        "season-refunded" => {
+            "The coming dates are refunded. Seats stay off sale until you put them on sale on each date."
+        }
         "name" => "The name is saved.",
         "relist" => "The seat goes on sale again.",
         "repaid" => "The repayment is recorded.",

@@ -77,7 +77,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// `GET /sell/sales.csv`: returns a line for each sale as it stands today, for a spreadsheet.
 pub async fn file(visit: Visit) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let list = csv_file::List { path: "/api/sales", filter: Vec::new() };
+    let list = csv_file::List { path: "/api/sales".into(), filter: Vec::new() };
     csv_file::download(&visit.api, list, SaleRows, "attachment; filename=\"sales.csv\"").await
 }
 

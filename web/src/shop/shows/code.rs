@@ -44,7 +44,7 @@ pub struct BuyersShow {
 }
 
 /// Returns the code in the form that was sent, in the URL, or in the cookie. An empty one in the URL removes it.
-fn given(visit: &Visit) -> String {
+pub fn given(visit: &Visit) -> String {
     let find = |pairs: &[(String, String)]| pairs.iter().find(|(name, _)| name == CODE).map(|(_, code)| code.clone());
     let in_url = || {
         let uri: Uri = visit.path.parse().ok()?;
@@ -56,13 +56,13 @@ fn given(visit: &Visit) -> String {
     code.unwrap_or_default().trim().to_string()
 }
 
-/// Keeps a code for the pages of a show until the browser is closed. An empty one deletes the cookie.
-fn remember(visit: &Visit, show: &Show, code: &str) {
+/// Keeps a code for the pages below `path` until the browser is closed. An empty one deletes the cookie.
+pub fn remember(visit: &Visit, path: String, code: &str) {
     let value = encoded(code);
     if visit.api.cookie(COOKIE).unwrap_or_default() == value {
         return;
     }
-    let cookie = cookies::build(COOKIE, &value).path(show.path()).secure(visit.pages.app.is_https());
+    let cookie = cookies::build(COOKIE, &value).path(path).secure(visit.pages.app.is_https());
     let cookie = if code.is_empty() { cookie.max_age(Duration::ZERO) } else { cookie };
     visit.api.set_cookie(cookies::to_header(cookie).expect("an encoded text is a header value"));
 }
@@ -99,13 +99,13 @@ impl BuyersShow {
             (false, true) => Code { valid: code, problem: "" },
             // The cookie stays, because the order that has the last use may still be released.
             (false, false) if closed == Some(PriceClosed::Limit) => {
-                remember(visit, &show, &code);
+                remember(visit, show.path(), &code);
                 return Ok(BuyersShow { show, code: Code { valid: String::new(), problem: t!("event-code-used-up") } });
             }
             (false, false) if closed.is_some() => Code { valid: String::new(), problem: t!("event-code-has-ended") },
             (false, false) => Code { valid: String::new(), problem: if code.is_empty() { "" } else { t!(WRONG) } },
         };
-        remember(visit, &show, &code.valid);
+        remember(visit, show.path(), &code.valid);
         Ok(BuyersShow { show, code })
     }
 }

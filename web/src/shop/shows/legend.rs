@@ -83,10 +83,15 @@ impl Legend {
 
     /// Returns the legend of categories that do not exist yet, each with its price in minor units. The keys are the names.
     pub fn of_names(prices: &[(String, u64)], currency: &str) -> Legend {
+        Legend::of_classes(prices.iter().map(|(name, minor)| (name.clone(), name.as_str(), *minor)), currency)
+    }
+
+    /// Returns the legend of classes, each with its key, its name and its price in minor units.
+    pub fn of_classes<'a>(classes: impl Iterator<Item = (String, &'a str, u64)>, currency: &str) -> Legend {
         let mut legend = Legend::default();
-        for (name, minor) in prices {
-            legend.add_class(name.clone(), *minor, currency);
-            legend.add_swatch(name, money::price(*minor, currency));
+        for (key, name, minor) in classes {
+            legend.add_class(key, minor, currency);
+            legend.add_swatch(name, money::price(minor, currency));
         }
         legend
     }

@@ -1,9 +1,10 @@
-//! The seats and sections of organised shows. A node reads them about once a second, however many visitors there are,
-//! and when a buyer who has lost a race finds them outdated.
+//! The seats and sections of organised shows and seasons. A node reads them about once a second, however many visitors
+//! there are, and when a buyer who has lost a race finds them outdated.
 
 use std::sync::Arc;
 
-use holdfast_ledger::id::ShowId;
+use holdfast_ledger::id::{SeasonId, ShowId};
+use holdfast_model::seasons::SeasonView;
 use holdfast_model::seat_maps::MapView;
 use serde::Deserialize;
 
@@ -20,6 +21,30 @@ const WHOLE_PAGES_MAX: u64 = WHOLE_SEATS_MAX / 100;
 const SECTION_PAGES_MAX: u64 = holdfast_ledger::limits::SEATS_PER_SHOW_MAX as u64 / 100;
 /// Plans in the cache, and overviews.
 const ENTRIES_MAX: usize = 1_024;
+
+/// The owner of a plan. A season has the seats of its first coming date.
+#[derive(Clone, Copy)]
+pub enum Seating {
+    Show(ShowId),
+    Season(SeasonId),
+}
+
+impl Seating {
+    fn route(self) -> String {
+        match self {
+            Seating::Show(show) => format!("/api/shows/{show}"),
+            Seating::Season(season) => format!("/api/seasons/{season}"),
+        }
+    }
+
+    async fn venue(self, api: &Api) -> Result<MapView, PageError> {
+        let show = match self {
+            Seating::Show(show) => Some(show),
+            Seating::Season(_) => api.get(self.route()).uncounted().json::<SeasonView>().await?.first_show_id,
+        };
+        read_venue(api, show.ok_or_else(PageError::no_page)?).await
+    }
+}
 
 /// A section with its free seats.
 #[derive(Deserialize)]
@@ -44,24 +69,24 @@ pub struct PlanCache {
 
 impl PlanCache {
     /// Returns the seats of a section, or all of a small show. `api` is an anonymous client.
-    pub async fn plan(&self, api: &Api, show: ShowId, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
-        self.plan_entry(show, section).get(|_| read_plan(api, show, section)).await
+    pub async fn plan(&self, api: &Api, seating: Seating, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
+        self.plan_entry(seating, section).get(|_| read_plan(api, seating, section)).await
     }
 
     /// Like [`PlanCache::plan`], from a read that begins after this call. Concurrent callers share that read.
-    pub async fn fresh_plan(&self, api: &Api, show: ShowId, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
-        let entry = self.plan_entry(show, section);
+    pub async fn fresh_plan(&self, api: &Api, seating: Seating, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
+        let entry = self.plan_entry(seating, section);
         entry.expire().await;
-        entry.get(|_| read_plan(api, show, section)).await
+        entry.get(|_| read_plan(api, seating, section)).await
     }
 
-    fn plan_entry(&self, show: ShowId, section: Option<&str>) -> Arc<Cached<Plan>> {
-        self.plans.entry(&format!("{show} {section:?}"))
+    fn plan_entry(&self, seating: Seating, section: Option<&str>) -> Arc<Cached<Plan>> {
+        self.plans.entry(&format!("{} {section:?}", seating.route()))
     }
 
-    /// Returns the sections of a show. `api` is an anonymous client.
-    pub async fn sections(&self, api: &Api, show: ShowId) -> Result<Arc<Vec<SectionStock>>, PageError> {
-        self.sections.entry(&show.to_string()).get(|_| read_sections(api, show)).await
+    /// Returns the sections of a plan. `api` is an anonymous client.
+    pub async fn sections(&self, api: &Api, seating: Seating) -> Result<Arc<Vec<SectionStock>>, PageError> {
+        self.sections.entry(&seating.route()).get(|_| read_sections(api, seating)).await
     }
 
     /// Returns the shape and the picture of a show's venue. `api` is an anonymous client.
@@ -75,24 +100,24 @@ impl PlanCache {
     }
 }
 
-pub async fn read_plan(api: &Api, show: ShowId, section: Option<&str>) -> Result<Plan, PageError> {
+pub async fn read_plan(api: &Api, seating: Seating, section: Option<&str>) -> Result<Plan, PageError> {
     let (mut segments, mut cursor) = (Vec::<Segment>::new(), String::new());
     // The empty name is a section too, so `query` cannot write it.
     let filter = section.map(|name| format!("&section={}", encoded(name))).unwrap_or_default();
     for _ in 0..if section.is_some() { SECTION_PAGES_MAX } else { WHOLE_PAGES_MAX } {
         let asked = query(&[("limit", "100"), ("cursor", &cursor)]);
-        let response = api.get(format!("/api/shows/{show}/seats{asked}{filter}")).uncounted().send().await?;
+        let response = api.get(format!("{}/seats{asked}{filter}", seating.route())).uncounted().send().await?;
         segments.append(&mut response.json()?);
         let Some(next) = response.next_cursor() else { break };
         cursor = next;
     }
     let has_positions = segments.iter().flat_map(|segment| &segment.seats).all(|seat| seat.position.is_some());
-    let is_of_arena = section.is_some() && has_positions && read_venue(api, show).await?.surrounds_front;
+    let is_of_arena = section.is_some() && has_positions && seating.venue(api).await?.surrounds_front;
     Ok(if is_of_arena { Plan::facing_field(segments) } else { Plan::new(segments, true) })
 }
 
-pub async fn read_sections(api: &Api, show: ShowId) -> Result<Vec<SectionStock>, PageError> {
-    let path = format!("/api/shows/{show}/sections");
+pub async fn read_sections(api: &Api, seating: Seating) -> Result<Vec<SectionStock>, PageError> {
+    let path = format!("{}/sections", seating.route());
     api.all_rows(&path, &[]).await
 }
 

@@ -17,7 +17,8 @@ fn replaceable(visit: &Visit) -> impl Iterator<Item = &Order> {
 
 /// Returns whether an order has nothing but tickets that the show's own page offers.
 fn is_from(order: &Order, show: &str) -> bool {
-    order.tickets.iter().all(|line| !line.resale && line.seat.show_id.is_some_and(|id| id.to_string() == show))
+    let is_offered = |line: &Line| !line.resale && line.seat.show_id.is_some_and(|id| id.to_string() == show);
+    order.season.is_none() && order.tickets.iter().all(is_offered)
 }
 
 /// Returns the tickets of a show that the visitor holds, and can choose again.

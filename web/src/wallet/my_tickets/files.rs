@@ -8,7 +8,8 @@ use holdfast_language::Locale;
 use holdfast_model::days::DayView;
 use holdfast_model::display::ShowNotes;
 use holdfast_model::passes::CalendarKey;
-use holdfast_printing::{calendar, pdf};
+use holdfast_model::season_wording::{by_card, period};
+use holdfast_printing::{Code, calendar, pdf};
 use http::header;
 
 use super::shows::Shows;
@@ -40,15 +41,24 @@ async fn of_order(visit: &Visit, id: &str) -> Result<Vec<Held>, PageError> {
 
 /// `GET /my/tickets/{id}/tickets.pdf`
 pub async fn pdf(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    pdf_of(&visit, named(&visit, &id).await?).await
+    let mut tickets = named(&visit, &id).await?;
+    // The file of one date may go to a friend, so only that of the whole order has the cards.
+    for ticket in tickets.iter_mut().filter(|ticket| id.parse() != Ok(ticket.order_id)) {
+        ticket.card = None;
+    }
+    pdf_of(&visit, tickets).await
 }
 
-/// Returns the PDF of tickets that have a code.
+/// Returns the PDF of tickets that have a code. Those that a card opens share its page.
 pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageError> {
     let name = format!("tickets-{}.pdf", tickets.first().ok_or_else(PageError::no_page)?.order_number);
     // The visitor's locale belongs to this task, so times and prices are formatted here.
-    let shown = |ticket: Held| {
-        let starts = ticket.seat.when().map(|starts| starts.text).unwrap_or_default();
+    let shown = |opened: Vec<&Held>| {
+        let ticket = opened[0].clone();
+        let starts = match ticket.card {
+            Some(_) => period(opened.iter().map(|ticket| &ticket.seat)),
+            None => ticket.seat.when().map(|starts| starts.text).unwrap_or_default(),
+        };
         let paid = ticket.price.as_ref().filter(|price| price.minor(ticket.currency) != Some(0));
         let price = paid.map(|price| price.shown(ticket.currency.code())).unwrap_or_default();
         (ticket, starts, price)
@@ -61,7 +71,7 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
     };
     let logo = own(&tickets[0]).filter(|first| tickets.iter().all(|ticket| own(ticket).as_ref() == Some(first)));
     let logo = logo.or_else(|| brand.logo.as_ref().map(|it| (it.url.clone(), it.width, it.height)));
-    let tickets: Vec<_> = tickets.into_iter().map(shown).collect();
+    let tickets: Vec<_> = by_card(&tickets, |ticket| ticket.card.as_ref()).into_iter().map(shown).collect();
     let logo = match logo {
         // The codes do not wait for a logo.
         Some((url, width, height)) => {
@@ -74,7 +84,15 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
     let print = move || {
         let mut pages = Vec::with_capacity(tickets.len());
         for (ticket, starts, price) in tickets {
-            pages.extend(qr_code(&ticket, &site)?.map(|code| pdf_page(ticket, &shows, starts, price, code)));
+            match ticket.card.clone() {
+                Some(card) => {
+                    let code = Code::new(&card.number).map_err(|_| PageError::ours())?;
+                    pages.push(card.printed(pdf_page(ticket, &shows, String::new(), price, code), starts));
+                }
+                None => {
+                    pages.extend(qr_code(&ticket, &site)?.map(|code| pdf_page(ticket, &shows, starts, price, code)))
+                }
+            }
         }
         let colour = brand.accent.as_ref().map_or("", |accent| &accent.light);
         pdf::tickets(pdf::Shop { name: &brand.name, colour, logo: logo.as_ref() }, &pages).map_err(|error| {
@@ -89,7 +107,7 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
     attachment(([(header::CONTENT_TYPE, pdf::CONTENT_TYPE)], file).into_response(), &name)
 }
 
-fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: holdfast_printing::Code) -> pdf::Ticket {
+fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: Code) -> pdf::Ticket {
     let ShowNotes { doors, seller, refund_rule, is_daily } = shows.notes(&ticket);
     let refund_rule =
         if ticket.seat.delivery.is_some() { holdfast_model::display::sellers_code().into() } else { refund_rule };

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
 use self::reading::{ImportForm, Names, Reading, barcode_answer};
+use super::renewable::{self, Renewable};
 use super::shows::read_show;
 use crate::client::error::PageError;
 use crate::seller::import::off_thread;
@@ -47,6 +48,7 @@ struct ImportPage {
     /// The doubts that the two questions do not answer.
     doubts: Vec<ImportDoubt>,
     faults: Vec<String>,
+    renewable: Renewable,
     preview: Option<ImportProgress>,
     /// The result of the last step of a confirmed import.
     step: Option<ImportProgress>,
@@ -69,6 +71,7 @@ impl ImportPage {
             proof: ImportProof::default(),
             doubts: Vec::new(),
             faults: Vec::new(),
+            renewable: Renewable::default(),
             preview: None,
             step: None,
         })
@@ -211,7 +214,7 @@ impl ImportPage {
             body["expectedTickets"] = self.expected().into();
             body["sampleBarcode"] = given("sampleBarcode").into();
         }
-        body
+        renewable::confirmed(form, body)
     }
 }
 
@@ -267,8 +270,9 @@ pub async fn send(
         Err(error) => {
             let proof = error.member_as("proof").unwrap_or_default();
             let shown = shown.with_doubts(error.member_as("doubts").unwrap_or_default());
+            let renewable = Renewable::of(&error);
             let faults = error.field_errors.into_iter().map(|fault| fault.message).collect();
-            page(error.status, &ImportPage { faults, proof, ..shown })
+            page(error.status, &ImportPage { faults, renewable, proof, ..shown })
         }
     }
 }

@@ -1,6 +1,8 @@
 //! The seat map as SVG. Seats are checkboxes, so it works by keyboard and without JavaScript. A large plan shows its
 //! sections first, so that a page has a bounded number of seats.
 
+mod season;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -17,7 +19,7 @@ use super::legend::{Legend, PriceClass, Swatch};
 use super::open_plan::NumberedSeats;
 use super::overview::{Overview, SECTIONS_MAX, in_list_order};
 use super::plan::{Part, Plan, Seat, Segment};
-use super::plan_cache::{PlanCache, SectionStock, WHOLE_SEATS_MAX, read_plan, read_sections, read_venue};
+use super::plan_cache::{PlanCache, Seating, SectionStock, WHOLE_SEATS_MAX, read_plan, read_sections, read_venue};
 use super::staff_seats::{self, StaffSeats};
 use super::unpaid;
 use super::view::View;
@@ -83,6 +85,8 @@ pub struct SeatMap {
     is_preview: bool,
     /// Present at the box office. The map is then part of its form.
     staff: Option<StaffSeats>,
+    /// Present at a season's box office, whose map is otherwise the buyers'.
+    kept: Option<StaffSeats>,
     /// Only the maps of organised shows share their HTML with other visitors.
     drawn: Option<Arc<DrawnSeats>>,
 }
@@ -91,19 +95,20 @@ impl SeatMap {
     /// Returns the map of an organised show. Its seats may be a second old.
     pub async fn of_plan(visit: &Visit, show: &Show, mut view: View) -> Result<SeatMap, PageError> {
         let (cache, api) = (&visit.pages.cache::<PlanCache>(), visit.public_api());
+        let seating = Seating::Show(show.id);
         // Only its organiser may see a draft.
         let (sections, venue) = match show.is_draft() {
             true => {
-                (Arc::new(read_sections(&visit.api, show.id).await?), Arc::new(read_venue(&visit.api, show.id).await?))
+                (Arc::new(read_sections(&visit.api, seating).await?), Arc::new(read_venue(&visit.api, show.id).await?))
             }
-            false => (cache.sections(&api, show.id).await?, cache.venue(&api, show.id).await?),
+            false => (cache.sections(&api, seating).await?, cache.venue(&api, show.id).await?),
         };
         // The show leaves out the categories that need a code.
         let seats = show.seats().max(sections.iter().flat_map(|it| &it.categories).map(|stock| stock.free).sum());
         let plan = match (has_seats(&mut view, seats, &sections)?, show.is_draft()) {
             (false, _) => None,
-            (true, true) => Some(Arc::new(read_plan(&visit.api, show.id, view.section.as_deref()).await?)),
-            (true, false) => Some(cache.plan(&api, show.id, view.section.as_deref()).await?),
+            (true, true) => Some(Arc::new(read_plan(&visit.api, seating, view.section.as_deref()).await?)),
+            (true, false) => Some(cache.plan(&api, seating, view.section.as_deref()).await?),
         };
         let map = SeatMap::new(show.path(), view, Legend::of_categories(show), &sections, plan, venue)?;
         Ok(SeatMap {
@@ -125,9 +130,10 @@ impl SeatMap {
         mut view: View,
         staff: StaffSeats,
     ) -> Result<SeatMap, PageError> {
-        let (sections, venue) = (read_sections(&visit.api, show.id).await?, read_venue(&visit.api, show.id).await?);
+        let seating = Seating::Show(show.id);
+        let (sections, venue) = (read_sections(&visit.api, seating).await?, read_venue(&visit.api, show.id).await?);
         let plan = match has_seats(&mut view, show.seats(), &sections)? {
-            true => Some(Arc::new(read_plan(&visit.api, show.id, view.section.as_deref()).await?)),
+            true => Some(Arc::new(read_plan(&visit.api, seating, view.section.as_deref()).await?)),
             false => None,
         };
         let map = SeatMap::new(show.path(), view, Legend::for_staff(show), &sections, plan, Arc::new(venue))?;
@@ -145,7 +151,7 @@ impl SeatMap {
 
     /// Returns why staff can tick a seat that is not free.
     fn staff_note(&self, seat: &Seat) -> Option<&'static str> {
-        self.staff.as_ref().filter(|_| !seat.free)?.note(&seat.ticket_id)
+        self.staff.as_ref().or(self.kept.as_ref()).filter(|_| !seat.free)?.note(&seat.ticket_id)
     }
 
     /// Returns the map of an open show, with the numbered seats among its `tickets`.
@@ -197,6 +203,7 @@ impl SeatMap {
             elsewhere: Vec::new(),
             is_preview: false,
             staff: None,
+            kept: None,
             drawn: None,
         })
     }
@@ -245,7 +252,9 @@ impl SeatMap {
     pub async fn refresh(&mut self, visit: &Visit, show: &Show) -> Result<(), PageError> {
         if show.is_organised() && !show.is_draft() && self.plan.as_ref().is_some_and(|plan| plan.parts.len() == 1) {
             let cache = visit.pages.cache::<PlanCache>();
-            self.plan = Some(cache.fresh_plan(&visit.public_api(), show.id, self.view.section.as_deref()).await?);
+            self.plan = Some(
+                cache.fresh_plan(&visit.public_api(), Seating::Show(show.id), self.view.section.as_deref()).await?,
+            );
         }
         Ok(())
     }
