@@ -12,6 +12,7 @@ mod progress;
 mod receipts;
 mod refunds;
 mod resent;
+mod seasons;
 mod smtp;
 mod tickets;
 mod transfers;

@@ -22,6 +22,7 @@ mod room;
 mod sale_ends;
 mod same_total;
 mod search;
+pub mod seasons;
 mod seat_map;
 pub mod shows;
 mod timed_entry;

@@ -9,6 +9,7 @@ use holdfast_testkit::world::World;
 use serde_json::json;
 
 use crate::browser::{Browser, WholeForm};
+use crate::shop::seasons;
 
 /// A template, its page, and two of its fields with new values.
 type Case<'a> = (&'a str, &'a Browser, String, [(&'a str, &'a str); 2]);
@@ -99,6 +100,7 @@ async fn two_open_forms_keep_each_others_changes() {
     let order = buyer.hold_two(&format!("/shows/{}", asking.id)).await;
     let asked = asking.send("GET", "", json!(null)).await.body["questions"].clone();
     let [meal, size] = [0, 1].map(|at| format!("answer.{}", asked[at]["id"].as_str().unwrap()));
+    let season = seasons::season_of(&seasons::games(&api, 2099, &[11]).await, json!(null)).await;
 
     let at = |page: &str| format!("{manage}/{page}");
     #[rustfmt::skip]
@@ -109,6 +111,7 @@ async fn two_open_forms_keep_each_others_changes() {
         ("sell_prices", &seller, at("prices"), [(&standard, "30.00"), (&reduced, "12.00")]),
         ("sell_questions", &seller, at("questions"), [("label0", "Dinner"), ("label1", "Shirt")]),
         ("sell_discount", &seller, at(&format!("discounts/{discount}")), [(&limit, "3"), (&name, "Critics")]),
+        ("sell_season_form", &seller, format!("/sell{season}/edit"), [("total0", "70.00"), ("name", "Summer")]),
         ("sell_room", &seller, at("room"), [("accountsCreatedBefore", "2020-01-01T00:00"), ("mode", "account")]),
         ("sell_bank_account", &seller, "/sell/bank-account".into(), [("iban", "DE02 5001 0517 0137 0750 30"), ("note", "Town Bank")]),
         ("sell_profile", &seller, "/sell/profile".into(), [("taxNumber", "DE123"), ("legalName", "Players Ltd")]),

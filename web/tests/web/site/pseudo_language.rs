@@ -128,6 +128,28 @@ async fn tour_bank_transfer(tour: &mut Tour, show: &mut Show) {
     tour.form(buyer.get(&buyer.submit(&order, &format!("{order}/cancel"), &[]).await.location).await);
 }
 
+/// Buys a season of one date, which a second one renews.
+async fn tour_season(tour: &mut Tour, organiser: &Client) {
+    let season = async |renews: Option<&str>| {
+        let (show, _) = seated(organiser, json!({ "name": "Матч", "venue": "Зал" })).await;
+        let price = json!({ "category": "Партер", "name": "Полный", "total": 20 });
+        let mut body = json!({ "name": "Сезон", "showIds": [show.id], "prices": [price] });
+        if let Some(earlier) = renews {
+            body["renews"] = json!({ "seasonId": earlier, "until": "2099-01-01T00:00:00Z" });
+        }
+        organiser.clone().post("/api/seasons", body).await.is(201).id()
+    };
+    let (first, buyer) = (season(None).await, Browser::new());
+    let page = format!("/seasons/{first}");
+    let ticket = buyer.get(&page).await.after("name=\"seat\" value=\"").split('=').next().unwrap().to_string();
+    let chosen = [("seat", ticket.as_str()), (&format!("price-{ticket}"), "2000=Полный")];
+    let order = buyer.submit(&page, &page, &chosen).await.is(303).location;
+    tour.form(buyer.get(&order).await);
+    buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa"), ("email", "b@example.org")]).await.is(303);
+    season(Some(&first)).await;
+    tour.walk(&buyer, &[&page, &order]).await;
+}
+
 #[tokio::test(start_paused = true)]
 async fn every_page_and_pdf_is_in_the_pseudo_language() {
     if pseudo::rerun_in_own_process() {
@@ -182,6 +204,7 @@ async fn every_page_and_pdf_is_in_the_pseudo_language() {
     tour.walk(&member, &[&format!("/transfers/accept?token={}", token.split('<').next().unwrap()), &resale]).await;
     tour.walk(&guest, &[&transfer, &resell, &loose]).await;
     tour_bank_transfer(&mut tour, &mut show).await;
+    tour_season(&mut tour, &organiser).await;
     guest.get("/?lang=en").await.is(303);
     let pdf = pdf_text(&guest.file(&format!("/my/tickets/{first}/tickets.pdf")).await);
     assert!(english_words(&pdf).contains("door"), "the reader finds English: {pdf}");
