@@ -28,15 +28,18 @@ struct Responses(Vec<u8>);
 
 impl Responses {
     /// Leaves out a failure. The service then sends that request by itself.
-    async fn add(&mut self, path: String, response: Result<Response, ApiError>) {
+    async fn add(&mut self, paths: &[String], response: Result<Response, ApiError>) {
         let Ok(response) = response else { return };
         let Ok(body) = response.into_body().collect().await else { return };
-        if self.0.len() > 1 {
-            self.0.push(b',');
+        let body = body.to_bytes();
+        for path in paths {
+            if self.0.len() > 1 {
+                self.0.push(b',');
+            }
+            serde_json::to_writer(&mut self.0, path).expect("a string has a JSON form");
+            self.0.push(b':');
+            self.0.extend_from_slice(&body);
         }
-        serde_json::to_writer(&mut self.0, &path).expect("a string has a JSON form");
-        self.0.push(b':');
-        self.0.extend_from_slice(&body.to_bytes());
     }
 }
 
@@ -56,8 +59,9 @@ pub async fn confirmation(
     let read = |state: &Ledger| {
         let Some(order) = query::order(state, id)? else { return Ok(None) };
         let (mut users, mut shows) = (BTreeSet::from([order.user]), BTreeSet::new());
+        let mut last_show = query::LastShow::default();
         for line in &order.lines {
-            if let Some(ticket) = query::ticket(state, line.ticket)? {
+            if let Some(ticket) = last_show.ticket(state, line.ticket)? {
                 users.insert(ticket.seller);
                 shows.extend(ticket.show);
             }
@@ -71,33 +75,36 @@ pub async fn confirmation(
     // This node's state is now as new as a linearizable read needs it.
     let (state, fresh, text) = (|| State(app.clone()), || Fresh(Consistency::Stale), |id: Id| PathText(id.to_string()));
     let (mut all, path) = (Responses(b"{".into()), format!("/api/services/orders/{id}"));
-    all.add(format!("{path}/receipts"), receipts::receipts_to_send(state(), caller, text(id.0), fresh()).await).await;
-    all.add(path, directory::order(state(), caller, text(id.0), fresh()).await).await;
+    all.add(&[format!("{path}/receipts")], receipts::receipts_to_send(state(), caller, text(id.0), fresh()).await)
+        .await;
+    all.add(&[path], directory::order(state(), caller, text(id.0), fresh()).await).await;
     let subject = Subject::Named(vec![id.0]);
     for user in users {
-        let contact = || directory::contact_for(&app, user, &subject, Consistency::Stale);
-        all.add(format!("/api/services/users/{user}/contact"), contact().await).await;
+        let contact = directory::contact_for(&app, user, &subject, Consistency::Stale).await;
+        let path = format!("/api/services/users/{user}/contact");
         if user == order.user {
-            all.add(format!("/api/services/users/{user}/contact?about={id}"), contact().await).await;
+            all.add(&[format!("{path}?about={id}"), path], contact).await;
         } else {
+            all.add(&[path], contact).await;
             let terms = super::payouts::terms_of_seller(state(), caller, text(user.0)).await;
-            all.add(format!("/api/services/users/{user}/terms"), terms).await;
+            all.add(&[format!("/api/services/users/{user}/terms")], terms).await;
         }
     }
     for line in &order.lines {
-        let ticket = tickets::show(state(), Identity::Anonymous, text(line.ticket.0), HeaderMap::new(), fresh()).await;
-        all.add(format!("/api/tickets/{}", line.ticket), ticket).await;
+        let ticket =
+            tickets::show(state(), Identity::Service(caller.0), text(line.ticket.0), HeaderMap::new(), fresh()).await;
+        all.add(&[format!("/api/tickets/{}", line.ticket)], ticket).await;
     }
     for id in show_ids {
         let (headers, no_code) = (HeaderMap::new(), QueryOf(Default::default()));
         let show =
             shows::show(state(), Identity::Anonymous, text(id.0), headers, fresh(), Limited(None), no_code).await;
-        all.add(format!("/api/shows/{id}"), show).await;
+        all.add(&[format!("/api/shows/{id}")], show).await;
     }
     let ids = order.lines.iter().map(|line| line.ticket.to_string()).collect::<Vec<_>>().join(",");
     let path = format!("/api/services/users/{}/tickets?ids={ids}&others=true", order.user);
     let query = signed_ticket::TicketsQuery { ids: Some(ids), upcoming: None, others: Some(true) };
-    all.add(path, signed_ticket::emailed(state(), caller, text(order.user.0), QueryOf(query), fresh()).await).await;
+    all.add(&[path], signed_ticket::emailed(state(), caller, text(order.user.0), QueryOf(query), fresh()).await).await;
     all.0.push(b'}');
     Ok(json(StatusCode::OK, &(), seen.index).map(|_| Body::from(all.0)))
 }

@@ -82,7 +82,7 @@ pub fn orders_named<S: Read>(state: &State<S>, user: UserId, ids: &[Id]) -> Resu
     let mut found = Vec::new();
     for id in newest(named) {
         let Some(order) = orders::order(state, id)? else { continue };
-        found.extend(owners_of_order(state, &order)?.contains(&user).then_some(id));
+        found.extend((order.user == user || owners_of_order(state, &order)?.contains(&user)).then_some(id));
     }
     Ok(found)
 }
