@@ -91,6 +91,10 @@ impl<'a> SeatView<'a> {
         self.lasts_until.map(ms)
     }
 
+    pub fn has_place(&self) -> bool {
+        self.section.is_some() || self.row.is_some() || self.seat.is_some()
+    }
+
     /// `Section 12, row 4, seat 7`; empty where none is given.
     pub fn place(&self) -> String {
         seat_label(self.section.as_deref(), self.row.as_deref(), self.seat.as_deref())
@@ -113,9 +117,9 @@ impl<'a> SeatView<'a> {
         let place = [&self.section, &self.row, &self.seat].map(Option::as_deref);
         let kind = match &category.category_name {
             // Without a seat, the category is all that tells the ticket from others.
-            Some(name) if self.place().is_empty() => category_kind(name, category.price_name.as_deref(), "", place),
+            Some(name) if !self.has_place() => category_kind(name, category.price_name.as_deref(), "", place),
             Some(name) => category_kind(name, category.price_name.as_deref(), event, place),
-            None if self.place().is_empty() => {
+            None if !self.has_place() => {
                 title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title).into()
             }
             None => ticket_kind(title, event, place).into(),
