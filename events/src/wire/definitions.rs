@@ -130,7 +130,7 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::ShowCancelled => "A show was cancelled for good. Its locks are ended and its payers refunded next.",
         EventType::NoticeCreated => "A payer or holder is told of a cancellation, a move, a message or a reminder.",
         EventType::CategoryCreated => "A show has a new category of seats or standing tickets.",
-        EventType::CategoryUpdated => "The name, prices, capacity or days of a category changed.",
+        EventType::CategoryUpdated => "The name, prices, capacity, days or entry of a category changed.",
         EventType::TransferOffered => "A holder offered tickets to whoever has the transfer's link.",
         EventType::TransferAccepted => "The tickets have a new holder and new codes. The old codes are void.",
         EventType::TransferCancelled => "A transfer ended without a new holder. The sender's codes are unchanged.",

@@ -40,7 +40,7 @@ impl Slot {
     }
 
     /// Returns the slot with the same time in a show that starts later. `None` if that has no such time.
-    pub(crate) fn with_later_start(self, minutes: i64) -> Option<Slot> {
+    pub fn with_later_start(self, minutes: i64) -> Option<Slot> {
         Some(Slot { after: u32::try_from(i64::from(self.after) - minutes).ok()?, ..self }).filter(|it| it.is_valid())
     }
 }

@@ -63,7 +63,7 @@ request! {
         time_zone: Change<String>,
         /// A new start shifts `doorsAt`, `endsAt`, `saleEndsAt`, `refundsEndAt` and `transfersEndAt` by the same amount, unless they
         /// are sent too. Without `allDates`, the end moves by the venue's clocks, also if they change during the show.
-        /// In a show with slots, a new start on the same day shifts only `doorsAt`.
+        /// In a show with slots, a new start on the same day and without `allDates` shifts only `doorsAt`.
         starts_at: Change<Time>,
         /// It cannot be changed.
         currency: Option<CurrencyCode>,
@@ -143,7 +143,7 @@ impl ShowBody<'_> {
         let saved = DateDetails { details: show.details.clone(), extras: show.extras.clone(), production: None };
         let is_correction = errors.flag(self.is_correction, "isCorrection");
         let mut date = self.applied_to_date(saved, is_correction, all_dates, &mut errors);
-        if slots::keeps_times(show, &date.details) {
+        if !all_dates && slots::keeps_times(show, &date.details) {
             let (was, new) = (&show.details, &mut date.details);
             for (sent, saved_ms, ms) in [
                 (self.ends_at, show.extras.ends_ms, &mut date.extras.ends_ms),

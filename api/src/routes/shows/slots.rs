@@ -61,13 +61,18 @@ pub fn keeps_times(show: &Show, new: &ShowDetails) -> bool {
     clock.and_then(|clock| clock.later_on_same_day(show.details.starts_ms, new.starts_ms)).is_some()
 }
 
-/// Returns the other coming dates that start at another time on the clock, and how many minutes later.
-pub async fn later_starts(app: &App, id: ShowId, show: &Show) -> Result<Option<BTreeMap<ShowId, i16>>, ApiError> {
+/// Returns by how many minutes `other` starts later in its day than `show`, by their clocks.
+pub fn later_minutes(show: &Show, other: &Show) -> i16 {
     let minute_of_day = |show: &Show| {
         let local = zone_of(&show.details).local(show.details.starts_ms);
         local.map_or(0, |time| i16::from(time.hour) * 60 + i16::from(time.minute))
     };
-    let (own, dates) = (minute_of_day(show), coming_dates(app, id, show).await?);
-    let later = dates.iter().map(|(id, date)| (*id, minute_of_day(date) - own)).filter(|(_, minutes)| *minutes != 0);
+    minute_of_day(other) - minute_of_day(show)
+}
+
+/// Returns the other coming dates that start at another time on the clock, and how many minutes later.
+pub async fn later_starts(app: &App, id: ShowId, show: &Show) -> Result<Option<BTreeMap<ShowId, i16>>, ApiError> {
+    let dates = coming_dates(app, id, show).await?;
+    let later = dates.iter().map(|(id, date)| (*id, later_minutes(show, date))).filter(|(_, minutes)| *minutes != 0);
     Ok(Some(BTreeMap::from_iter(later)).filter(|later| !later.is_empty()))
 }

@@ -2,7 +2,7 @@
 
 use holdfast_intake::plan::{Offer, Plan, Segment, ShowCategory, Stock};
 use holdfast_ledger::command::PricedCategory;
-use holdfast_ledger::entities::{Category, Shift, Show, StockClass};
+use holdfast_ledger::entities::{Category, Shift, Show, Slot, StockClass};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{CATEGORIES_PER_SHOW_MAX, PAGE_ROWS_MAX};
@@ -10,6 +10,7 @@ use holdfast_ledger::query::{self, SegmentView};
 use holdfast_raft::node::Consistency;
 
 use crate::app::{App, Ledger};
+use crate::routes::shows::slots::later_minutes;
 use crate::wire::error::ApiError;
 
 pub struct ShowStock {
@@ -76,11 +77,19 @@ impl ShowStock {
     }
 
     /// Copies the categories of another show that this one lacks, and returns that show's plan. A category of the same
-    /// name keeps its own prices.
+    /// name keeps its own prices. Slots keep their time on the clock, so those before this show's start are left out.
     pub fn adopt(&mut self, other: ShowStock, is_other_event: bool) -> Result<Plan, ApiError> {
         let own: Vec<String> = self.stock.categories.iter().map(|category| normalised(&category.name)).collect();
-        let lacking = other.existing.iter().map(|(_, category)| category);
-        let lacking: Vec<&Category> = lacking.filter(|category| !own.contains(&normalised(&category.name))).collect();
+        let later = later_minutes(&other.show, &self.show).into();
+        let here = |category: &Category| match category.slot {
+            None => Some(category.clone()),
+            Some(slot) => {
+                let slot = Slot { is_closed: false, ..slot.with_later_start(later)? };
+                Some(Category { slot: Some(slot), ..category.clone() })
+            }
+        };
+        let lacking = other.existing.iter().filter_map(|(_, category)| here(category));
+        let lacking: Vec<Category> = lacking.filter(|category| !own.contains(&normalised(&category.name))).collect();
         let (currency, invalid) =
             (self.stock.currency, |message| ApiError::bad_field("fromShowId", "invalid", message));
         if let Some(category) = lacking.first().filter(|_| other.stock.currency != currency) {
@@ -92,10 +101,9 @@ impl ShowStock {
         if own.len() + lacking.len() > CATEGORIES_PER_SHOW_MAX {
             return Err(invalid(format!("A show has at most {CATEGORIES_PER_SHOW_MAX} categories")));
         }
-        self.stock.categories.extend(lacking.iter().map(|category| summary(category)));
-        self.copied = Some(
-            lacking.into_iter().map(|category| copied(category, &other.show, &self.show, is_other_event)).collect(),
-        );
+        self.stock.categories.extend(lacking.iter().map(summary));
+        self.copied =
+            Some(lacking.iter().map(|category| copied(category, &other.show, &self.show, is_other_event)).collect());
         Ok(Plan { segments: other.stock.segments, ..Plan::default() })
     }
 }
