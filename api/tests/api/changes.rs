@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 /// Members that say how to make the change, and are not stored.
 const INSTRUCTIONS: &[&str] =
-    &["isCorrection", "isOtherEvent", "newSecret", "password", "previousName", "saleFollowsStart"];
+    &["isCorrection", "isOtherEvent", "newSecret", "password", "previousName", "saleFollowsStart", "setPrice"];
 /// Members that always have a value, for which `null` is the same as an omission.
 const PERMANENT: &[&str] = &[
     "currency",
@@ -127,7 +127,7 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "name": "Pit", "price": 30, "capacity": 12, "byNameOnly": true, "codeOnly": true, "taxRate": "19", "days": [1],
             "prices": [{
                 "name": "Crew", "price": 5, "from": time(1), "until": time(2), "followsStart": true, "limit": 2,
-                "fromFollowsStart": true, "code": "moth-lamp", "byNameOnly": true,
+                "fromFollowsStart": true, "code": "moth-lamp", "byNameOnly": true, "setOf": 2,
             }],
         }),
         "/api/shows/{id}/room" => json!({"mode": "account", "accountsCreatedBefore": time(1)}),
@@ -205,8 +205,16 @@ async fn check(method: &str, route: &str, optional: &[String]) {
             full["days"] = json!([]);
             (full["saleEndsAt"], full["ticketsPerBuyerMax"]) = (json!("2099-01-01T00:00:00Z"), json!(2));
         }
+        if ["/entry", "/closed"].contains(&pointer.as_str()) && route.contains("/categories/") {
+            // A slot names no days, and only a slot can be closed.
+            full["days"] = Value::Null;
+            (full["entry"], full["closed"]) = (json!({"after": 30, "minutes": 30}), json!(true));
+        }
         if pointer.ends_with("/onReceipt") {
             full["questions"][0] = json!({"id": "firm", "label": "Firm", "kind": "text", "onReceipt": true});
+        }
+        if route.contains("/categories/") {
+            send(&json!({"entry": null})).await.is(200);
         }
         let ((parent, name), mut change) = (pointer.rsplit_once('/').unwrap(), full.clone());
         let saved = stable(send(&full).await.is(200).body);
@@ -215,6 +223,9 @@ async fn check(method: &str, route: &str, optional: &[String]) {
         assert_eq!(stable(send(&change).await.body), saved, "{route} without {pointer}");
 
         change.pointer_mut(parent).unwrap()[name] = Value::Null;
+        if pointer == "/entry" {
+            change["closed"] = Value::Null;
+        }
         let removed = send(&change).await;
         if removed.status == 400 {
             let field = removed.body["errors"][0]["field"].as_str().unwrap();

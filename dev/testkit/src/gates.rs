@@ -38,6 +38,19 @@ pub async fn festival(organiser: &Client) -> (Show, [String; 4]) {
     (show, ids.try_into().unwrap())
 }
 
+/// Publishes a free museum that opened an hour ago. Returns it with three slots: one that is over, one that begins in
+/// five minutes, and one that begins in an hour.
+pub async fn museum(organiser: &Client) -> (Show, [String; 3]) {
+    let start = rfc3339(clock::now_ms() - 3_600_000);
+    let (mut show, mut ids) = (Show::draft(organiser, json!({"startsAt": start, "timeZone": "UTC"})).await, Vec::new());
+    for (name, after) in [("Over", 0), ("Soon", 65), ("Later", 120)] {
+        let entry = json!({"after": after, "minutes": 30});
+        ids.push(show.category(json!({"name": name, "price": 0, "capacity": 10, "entry": entry})).await);
+    }
+    show.publish().await;
+    (show, ids.try_into().unwrap())
+}
+
 /// Gets one free ticket of each of these categories, and returns them with their codes.
 pub async fn one_of_each(show: &Show, buyer: &Client, categories: &[&str]) -> Vec<Value> {
     let parties: Vec<Value> = categories.iter().map(|id| json!({"categoryId": id, "quantity": 1})).collect();

@@ -6,3 +6,4 @@ mod days;
 mod offline;
 mod scans;
 mod search_steps;
+mod slots;

@@ -135,6 +135,20 @@ async fn a_picture_is_encoded_again_in_two_sizes() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn dates_with_slots_share_the_picture_of_the_first() {
+    let mut first = Show::standing(SHARED_URL, 20, 10).await;
+    let details = json!({"productionId": first.id, "startsAt": "2099-07-01T10:00"});
+    let mut timed = Show::draft(&first.organiser, details).await;
+    timed.category(json!({"name": "10:00", "price": 10, "capacity": 9, "entry": {"after": 0, "minutes": 30}})).await;
+    let file = Some(("image/png", png(800, 600)));
+    first.organiser.clone().send_raw("PUT", &first.path("/picture?allDates=true"), file).await.is(200);
+    let picture = first.send("GET", "", Value::Null).await.is(200).body["picture"].clone();
+    assert!(picture.is_object());
+    assert_eq!(timed.send("GET", "", Value::Null).await.is(200).body["picture"], picture);
+    assert_eq!(timed.send("GET", "/dates", Value::Null).await.is(200).body[1]["picture"], picture);
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_operator_gives_an_open_show_its_pictures() {
     let world = World::fresh().await;
     let (mut operator, mut seller) = (Person::operator(&world).await.client, Client::signed_up(&world.url).await);

@@ -362,6 +362,7 @@ impl<S: Write> Story<S> {
             "refunds_held" => self.printed_held()?,
             "lost" => self.printed_lost(arguments)?,
             "prices" => self.printed_prices(arguments)?,
+            "slots" => self.printed_slots(arguments)?,
             "uses" | "discounted" => self.printed_discounts(name, arguments)?,
             "customer" => self.printed_customer(arguments)?,
             "stored" => self.printed_stored(arguments)?,

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [days=2+3\|none] [entry=60+30] [tax=N] [code_only=true] [all=true] [later=s2:60]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=`, `set=` and `was=`; the tax is in thousandths of a percent. |
 //! | `prices s1` | prints the categories, with times in hours |
+//! | `slots s1` | prints the times of the slots, and the end of the sale |
 //! | `bob: parties s1 "c1 Early -" "c2 -" [code=…]` | one order: each category, and a price for each ticket; `-` names none |
 //! | `bob: coded_seat t1 named=Fans code=…` | a seat at a price with a code |
 
@@ -18,6 +19,7 @@ use holdfast_ledger::storage::store::Write;
 use holdfast_ledger::version::Feature;
 
 use super::arguments::{Arguments, clock, subject};
+use super::describe::time;
 use super::shows::text;
 use super::{DAY_MS, Fallible, Story};
 
@@ -121,6 +123,18 @@ fn party<S: Write>(show: ShowId, words: &str, story: &Story<S>) -> Fallible<Part
 }
 
 impl<S: Write> Story<S> {
+    pub(super) fn printed_slots(&self, arguments: &mut Arguments) -> Fallible<String> {
+        let show = query::show(self.state(), ShowId(subject(arguments, self)?))?.ok_or("no such show")?;
+        let mut lines = Vec::new();
+        for (_, category) in query::categories(self.state(), &show)? {
+            let Some(span) = category.slot.map(|slot| show.slot_span(slot)) else { continue };
+            let stock = if category.is_closed() { "closed".into() } else { format!("{} free", category.stock.free) };
+            lines.push(format!("{}: {} to {}, {stock}", category.name, time(span.start), time(span.end)));
+        }
+        lines.push(format!("the sale ends at {}", time(show.sale_ends_ms())));
+        Ok(lines.join("\n"))
+    }
+
     pub(super) fn printed_prices(&self, arguments: &mut Arguments) -> Fallible<String> {
         let show = query::show(self.state(), ShowId(subject(arguments, self)?))?.ok_or("no such show")?;
         let mut lines = Vec::new();

@@ -48,6 +48,7 @@ pub struct History {
     limits: BTreeMap<ShowId, u32>,
     add_on_limits: super::add_ons::Limits,
     listings: super::listings::Listings,
+    closed_slots: super::slots::ClosedSlots,
     /// Every code that was ever valid, by the first ticket of its seat.
     codes: BTreeMap<TicketId, Vec<Code>>,
     /// The tickets whose keys a show knew after the last entry.
@@ -77,6 +78,7 @@ impl History {
         super::days::check(world, tally)?;
         super::add_ons::check_offers(world)?;
         self.listings.check(world, tally)?;
+        self.closed_slots.check(world, tally)?;
         self.bank_transfers.check(world, tally)?;
         if self.version >= Feature::OrganiserIndexes.since() && !world.state.is_filled() {
             tally.meet("a command meets an unfinished fill");

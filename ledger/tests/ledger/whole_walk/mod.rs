@@ -17,6 +17,7 @@ mod plan;
 mod provider;
 mod receipts;
 mod searches;
+mod slots;
 mod steps;
 mod tally;
 mod walk;
@@ -58,12 +59,14 @@ const EXPECTED: &[&str] = &[
     "capacity_too_low",
     "charge_disputed",
     "email_required",
+    "incomplete_set",
     "not_as_expected",
     "order_cancelled",
     "order_expired",
     "payment_in_progress",
     "seat_taken",
     "show_merged",
+    "slot_closed",
     "split_not_allowed",
     "a part of a listing is locked",
     "ticket_admitted",
@@ -79,6 +82,7 @@ const EXPECTED: &[&str] = &[
     "a discounted order is refunded",
     "a discounted order is sold late",
     "a hold is replaced",
+    "a set is exchanged",
     "a party waits for a shared capacity",
     "a sold order gets a lost payment",
     "a ticket is admitted on several days",

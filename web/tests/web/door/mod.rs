@@ -3,4 +3,5 @@
 mod admissions;
 mod gates;
 mod scanned;
+mod slots;
 mod verify;

@@ -31,6 +31,7 @@ mod screens;
 mod seat_map;
 mod selling;
 mod shows;
+mod slots;
 mod taps;
 mod tickets;
 mod transfers;

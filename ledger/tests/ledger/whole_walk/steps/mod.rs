@@ -15,6 +15,7 @@ mod refunds;
 mod reports;
 mod sale;
 mod shows;
+mod slots;
 
 use holdfast_ledger::money::Decimal;
 
@@ -25,6 +26,7 @@ pub use bank_transfers::BANK_TRANSFERS;
 pub use loose_tickets::LOOSE_TICKETS;
 pub use reports::reconcile;
 pub use sale::SALE;
+pub use slots::{FAMILY, FAMILY_SIZE};
 
 /// Every seed has the first topic.
 /// A bank transfer needs so many steps that it would hardly ever meet these topics by chance. So its seeds get one of them.
@@ -57,6 +59,7 @@ pub static TOPICS: &[Topic] = &[
     payouts::PAYOUTS,
     cluster::CLUSTER,
     festivals::FESTIVALS,
+    slots::SLOTS_AND_SETS,
     BANK_TRANSFERS,
 ];
 
