@@ -2,7 +2,8 @@
 
 import { say } from "./clocks.js";
 import { revealError } from "./errors.js";
-import { followBank, isAway, keepDone, lacksScript, leadsAway, load, refresh, show } from "./live.js";
+import { ANSWER_MS_MAX, followBank, isAway, keepDone, lacksScript, leadsAway, load, refresh, show } from "./live.js";
+import { showLoss } from "./seats.js";
 import { t } from "./texts.js";
 
 /** A form that takes longer than this says so, in milliseconds. */
@@ -49,6 +50,44 @@ function showUnsent(form, page) {
 }
 
 /**
+ * Sends the order of a live seat map, and returns whether the page is being left.
+ * @param {HTMLFormElement} form
+ * @param {DOMStringMap} map
+ * @param {() => void} rest Ends the form's busy state.
+ */
+async function race(form, { plan = "", own = "" }, rest) {
+  const body = new URLSearchParams(/** @type {any} */ (new FormData(form)));
+  body.set("plan", plan);
+  const request = { method: "POST", body, headers: { accept: "text/html" }, signal: AbortSignal.timeout?.(ANSWER_MS_MAX) };
+  const answer = await fetch(form.action, request).catch(() => null);
+  const text = await answer?.text().catch(() => undefined);
+  const changes = text && answer?.ok && answer.headers.get("content-type") === "application/json" ? JSON.parse(text) : null;
+  const next = answer?.redirected ? answer.url : changes?.next;
+  if (next) {
+    location.assign(next);
+    return true;
+  }
+  const page = new DOMParser().parseFromString(changes ? "" : (text ?? ""), "text/html");
+  // A visitor who has become a guest has another token.
+  const token = changes?.csrf ?? page.querySelector("[name=csrf]")?.getAttribute("value");
+  if (token) for (const field of document.querySelectorAll("[name=csrf]")) field.setAttribute("value", token);
+  if (changes) {
+    rest();
+    delete form.dataset.unsure;
+    form.querySelector("[name=key]")?.setAttribute("value", changes.key);
+    showLoss(changes, own);
+  } else if (!answer || !text || isAway(answer)) {
+    rest();
+    showUnsent(form, page);
+  } else {
+    // Other rejections are rare, and need a whole page.
+    form.submit();
+    return true;
+  }
+  return false;
+}
+
+/**
  * Sends a form. One in a live part of the page, or one that asks, is sent in the background; all others the plain way.
  * @param {SubmitEvent} event
  */
@@ -73,6 +112,13 @@ export async function send(event) {
     if (navigation) navigation.addEventListener("navigateerror", rest, { once: true });
     else setTimeout(rest, STOPPED_MS);
   };
+  const map = /** @type {HTMLElement | null} */ (document.querySelector("[data-free]"));
+  if (map && "races" in form.dataset && !event.submitter?.hasAttribute("formaction")) {
+    event.preventDefault();
+    form.querySelector("[data-unsent]")?.remove();
+    if (await race(form, map.dataset, rest)) leave();
+    return;
+  }
   if (!("asks" in form.dataset) && !form.closest("[data-live]")) return leave();
   event.preventDefault();
   const body = new URLSearchParams(/** @type {any} */ (new FormData(form)));

@@ -14,7 +14,7 @@ const SPREAD_MS = 200;
 /** How long the page reports that a form was carried out, even if it changes meanwhile. */
 const DONE_MS = 10_000;
 /** A connection that has died silently, as on a train, never answers. After this time, a request has failed. */
-const ANSWER_MS_MAX = 30_000;
+export const ANSWER_MS_MAX = 30_000;
 /** The parts of a page that change while it is open. */
 const PARTS = ["header", "#pause", "#main"];
 const TURN_STREAM = "/api/users/me/waiting-list/events";

@@ -123,6 +123,19 @@ function showFreeSeats(free) {
 }
 
 /**
+ * Shows a loser which seats are free, and ticks those that are offered instead.
+ * @param {{alert: string, free: string, ticked: string[]}} changes
+ * @param {string} own The seats that the visitor held before.
+ */
+export function showLoss({ alert, free, ticked }, own) {
+  document.querySelector("[data-free]")?.setAttribute("data-own", own);
+  for (const seat of seatInputs()) seat.checked = ticked.includes(seat.value.split("=")[0]);
+  showFreeSeats(free);
+  document.getElementById("order")?.dispatchEvent(new Event("change", { bubbles: true }));
+  reportSeats(alert);
+}
+
+/**
  * Polls the seats while somebody can see them. Failures double the delay.
  * @param {number} delayMs
  */

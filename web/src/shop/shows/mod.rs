@@ -9,6 +9,7 @@ mod drawn_seats;
 pub mod groups;
 mod heading;
 mod held;
+mod in_background;
 mod kept;
 pub mod kinds;
 pub mod legend;

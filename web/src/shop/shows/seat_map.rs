@@ -10,6 +10,7 @@ use http::{StatusCode, Uri};
 
 use super::code::{BuyersShow, CODE, Code};
 use super::groups::lines_of;
+use super::in_background;
 use super::kept::KeptChoice;
 use super::kinds::{Kind, NAMED, SEEN_DISCOUNT, STANDARD, check_discount, quantity_of, standing_parties};
 use super::map::SeatMap;
@@ -126,10 +127,12 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 /// `POST /shows/{id}/seats`
 pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
     let uri = parts.uri.clone();
-    if let Some(error) = guest::lost_tickets(&visit, &ticked(&form)).await {
-        return rejected(&visit, &id, &uri, &form, error).await.into_response();
-    }
-    guest::if_needed(parts, visit, form, |visit, form| hold_ticked(visit, id, uri, form)).await
+    let is_in_background = in_background::is_sent(&form);
+    let response = match guest::lost_tickets(&visit, &ticked(&form)).await {
+        Some(error) => rejected(&visit, &id, &uri, &form, error).await.into_response(),
+        None => guest::if_needed(parts, visit, form, |visit, form| hold_ticked(visit, id, uri, form)).await,
+    };
+    if is_in_background { in_background::without_redirect(response) } else { response }
 }
 
 /// Returns the ticked seats of a form, each with the price that was shown.
@@ -211,6 +214,9 @@ async fn rejected(visit: &Visit, id: &str, uri: &Uri, form: &Form, error: PageEr
             shown.map.refresh(visit, &shown.show).await?;
             shown.map.ticked = ticked(form);
             alert = shown.replace_lost(&lost);
+        }
+        if let Some(changes) = in_background::changes(visit, form, &shown.map, &alert) {
+            return Ok(changes);
         }
         alert
     } else if error.code() == "split_not_allowed" {

@@ -4,7 +4,7 @@ use holdfast_ledger::storage::tables::Table;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::shows::Show;
 use holdfast_testkit::world::World;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::seat_map::{fields, seats, ticked};
 use super::shows::{page, seated_by};
@@ -43,6 +43,30 @@ async fn losers_at_a_seat_map_share_a_plan_while_its_suggestion_is_free() {
     order(&suggested).await.is(303);
     let next = ticked(&order(&all[1..3]).await.is(400));
     assert!(next.len() == 2 && next.iter().all(|seat| !suggested.contains(seat)), "{next:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_script_gets_the_changed_seats_or_the_checkout_and_a_page_only_for_another_plan() {
+    let world = World::fresh().await;
+    let show = seated_by(&Client::signed_up(&world.url).await, &["Front"], 1, 6).await;
+    let map = format!("{}/seats", page(&show));
+    let first = Browser::at(&world.url).get(&map).await.is(200);
+    let plan = first.html.split("data-plan=\"").nth(1).and_then(|rest| rest.split('"').next()).expect("a live map");
+    let all = seats(&first);
+    let order = async |wanted: &[String], plan: &str| {
+        let browser = Browser::at(&world.url);
+        let mut typed = fields(wanted);
+        typed.push(("plan", plan));
+        browser.answer(browser.get(&map).await, &map, &typed).await
+    };
+    let won: Value = serde_json::from_str(&order(&all[..2], plan).await.is(200).html).unwrap();
+    assert!(won["next"].as_str().unwrap().starts_with("/orders/"), "{won}");
+
+    let lost = order(&all[1..3], plan).await.is(200).has("Another buyer was faster");
+    let lost: Value = serde_json::from_str(&lost.html).unwrap();
+    let offered: Vec<_> = all[2..4].iter().map(|seat| seat.split('=').next()).collect();
+    assert_eq!((&lost["free"], &lost["ticked"]), (&json!("001111"), &json!(offered)));
+    assert_eq!(ticked(&order(&all[1..3], "other").await.is(400)), all[2..4]);
 }
 
 #[tokio::test(start_paused = true)]
