@@ -23,6 +23,7 @@ fn routes() -> ApiRoutes {
         .merge(users::routes())
         .merge(tickets::routes())
         .merge(shows::routes())
+        .merge(crate::routes::seasons::routes())
         .merge(crate::routes::organisers::routes())
         .merge(crate::routes::room::routes())
         .merge(crate::routes::branding::routes())

@@ -41,6 +41,9 @@ pub struct SeasonView {
     pub accepts_codes: bool,
     /// `true`: an order is live or paid, so its dates cannot change.
     pub in_use: bool,
+    /// Those of `dates`.
+    #[schema(value_type = Vec<EntityId>)]
+    pub show_ids: Vec<ShowId>,
     /// By their start. Only staff get drafts.
     pub dates: Vec<SeasonDateView>,
     /// Those that need a code are listed only for staff, and with that `code`.

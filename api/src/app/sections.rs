@@ -15,12 +15,20 @@ use super::bounded_cache::BoundedCache;
 
 /// Number of shows in each of the cache's two tables.
 const SHOWS_MAX: usize = 1_024;
+const SEASONS_MAX: usize = 32;
 
 /// The maps of venues. A key contains everything that a map depends on, so nothing is invalidated.
 pub type MapCache = BoundedCache<Arc<MapView>>;
 
 pub fn map_cache() -> MapCache {
     BoundedCache::new(SHOWS_MAX)
+}
+
+/// How the plans of a season's later dates differ from that of its first. Nothing is invalidated here either.
+pub type SeasonPlanCache = BoundedCache<Arc<Vec<query::PlanDifferences>>>;
+
+pub fn season_plan_cache() -> SeasonPlanCache {
+    BoundedCache::new(SEASONS_MAX)
 }
 
 /// The sections of one show.

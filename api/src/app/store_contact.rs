@@ -63,6 +63,7 @@ pub(super) fn sells(command: &Command) -> bool {
             | ConfirmOrder { .. }
             | ConfirmAnsweredOrder { .. }
             | IssueTickets(_)
+            | IssueSeason { .. }
             | IssueOrHold { .. }
             | ConfirmHold { .. }
     )

@@ -152,6 +152,11 @@ fn add_tickets(state: &Ledger, claim: &mut Claim, command: &Command) -> Result<(
             let is_new = query::line_position(state, claim.user, *ticket)?.is_none();
             claim.add(query::ticket(state, *ticket)?.and_then(|ticket| ticket.show), is_new.into(), true);
         }
+        Command::PlaceSeasonOrder { order, .. } => {
+            let dates = query::season(state, order.season, state.meta().now_ms)?;
+            let first = dates.and_then(|dates| Some(dates.coming_shows().next()?.0));
+            claim.add(first, order.seats.len() as u32, false);
+        }
         other => unreachable!("only commands that lead to a lock are counted, not {other:?}"),
     }
     Ok(())

@@ -3,6 +3,7 @@
 //! For each user, the ledger stores the key with a hash of its command and with the result. So a retry gets the
 //! original response from any node, even after a failover.
 
+use axum::body::Bytes;
 use holdfast_ledger::command::{Command, IdempotencyKey, Submitted};
 use holdfast_ledger::limits::IDEMPOTENCY_KEY_BYTES_MAX;
 use holdfast_ledger::storage::codec;
@@ -26,7 +27,7 @@ pub async fn once(
     command: Command,
 ) -> Result<Result<Done, RefusedCommand>, ApiError> {
     let key = match headers.contains_key(IDEMPOTENCY_KEY) {
-        true => key(headers, &codec::encode(&command))?,
+        true => key(headers, &request_of(&command))?,
         false => None,
     };
     precondition::check(app, caller, headers, key.as_ref(), &command).await?;
@@ -36,6 +37,18 @@ pub async fn once(
     }
     let Submitted { idempotency: key, command, .. } = submitted;
     app.propose(caller.actor(), key, command).await
+}
+
+/// Returns what a key covers of a command: all but the seed of a season's cards, which each attempt draws anew.
+fn request_of(command: &Command) -> Bytes {
+    if !matches!(command, Command::PlaceSeasonOrder { .. } | Command::IssueSeason { .. }) {
+        return codec::encode(command);
+    }
+    let mut command = command.clone();
+    if let Command::PlaceSeasonOrder { order, .. } | Command::IssueSeason { order, .. } = &mut command {
+        order.seed.0 = [0; 16];
+    }
+    codec::encode(&command)
 }
 
 /// Like [`once`], for a command that differs on a retry, because it has a new secret or depends on the state. The key

@@ -150,7 +150,7 @@ const API_CONFLICTS: &str = "concurrent_change ledger_too_large no_broker no_pay
     order_not_complete order_not_issued other_day other_time payment_abandoned payments_off sign_in_to_confirm";
 
 /// The code for a missing entity, by the part of a path that names it.
-const MISSING: [(&str, &str); 8] = [
+const MISSING: [(&str, &str); 9] = [
     ("/tickets/{id}", "ticket_not_found"),
     ("/orders/{id}", "order_not_found"),
     ("/orders/{orderId}", "order_not_found"),
@@ -158,6 +158,7 @@ const MISSING: [(&str, &str); 8] = [
     ("/users/{id}", "user_not_found"),
     ("/webhooks/{id}", "webhook_not_found"),
     ("/shows/{id}", "show_not_found"),
+    ("/seasons/{id}", "season_not_found"),
     ("/{file}", "file_not_found"),
 ];
 

@@ -30,7 +30,8 @@ use crate::wire::shapes::Problem;
 
 const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
 /// Schemas of entities whose responses have an entity tag.
-const TAGGED: [&str; 9] = [
+const TAGGED: [&str; 10] = [
+    "/Season",
     "/Show",
     "/Category",
     "/Ticket",

@@ -42,6 +42,11 @@ const READ_ONLY: &[(&str, &str)] = &[
          passesUsed queue secret showId sold status timeZone tokens waiting",
     ),
     ("NewRoomCeiling", "source"),
+    (
+        "NewSeason",
+        "acceptsCodes closed currency dates firstShowId id inUse organiserId renewalsUntil seatsMax version waitingRoom",
+    ),
+    ("NewSeasonPrice", "categoryId closed free left needsCode price seated sold"),
     ("NextPrice", TICKET),
     ("NextPrice", "delivery eventName row saleEndsAt seat section sellsAfterStart startsAt timeZone title venue"),
     ("NextPrice", "faceValue note"),

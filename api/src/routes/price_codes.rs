@@ -1,6 +1,7 @@
 //! The codes of prices and discounts: what a reader may see of a category, and the limit on wrong codes.
 
 use std::borrow::Cow;
+use std::hash::Hash;
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
@@ -18,6 +19,7 @@ use holdfast_raft::node::Consistency;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
+use crate::app::limits::Peer;
 use crate::app::{App, Ledger};
 use crate::extract::Limited;
 use crate::extract::session::Caller;
@@ -119,7 +121,12 @@ async fn count_guess(
         (!is_known).then(|| tried_in_vain(state, shows)).transpose()
     };
     let Some(shows) = app.read(Consistency::Stale, guess).await?.value else { return Ok(()) };
-    let budget = app.limiter.price_codes(peer, shows.map(|shows| (shows, code)));
+    take_guess(app, peer, shows.map(|shows| (shows, code)))
+}
+
+/// Counts a `wrong` code together with what it was tried for. Returns 429 if the address has sent too many.
+pub fn take_guess(app: &App, peer: Peer, wrong: Option<impl Hash>) -> Result<(), ApiError> {
+    let budget = app.limiter.price_codes(peer, wrong);
     if !budget.exceeded {
         return Ok(());
     }

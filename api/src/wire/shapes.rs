@@ -112,6 +112,16 @@ pub struct Problem {
     left: Option<u32>,
     /// The payment provider's reason.
     decline_code: Option<String>,
+    /// The current total of a season ticket.
+    total: Option<Amount>,
+    /// The end of the time in which only renewals are sold.
+    until: Option<Time>,
+    /// The seats that their holders can still renew.
+    ticket_ids: Option<Vec<EntityId>>,
+    /// The date of each of them.
+    show_ids: Option<Vec<EntityId>>,
+    /// The section, row and label of each of them.
+    seats: Option<Vec<String>>,
     /// With `answers_required`.
     missing: Option<Vec<MissingAnswer>>,
     /// The id of the oldest event that is retained.

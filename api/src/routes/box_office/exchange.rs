@@ -15,6 +15,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathTexts, address_quota, idempotency};
 use crate::routes::refund_requests::ticket_ids;
+use crate::routes::seasons::in_orders::read_overrides;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, request};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
@@ -31,6 +32,8 @@ request! {
         to: Required<TargetBody>,
         /// `true`: the add-ons that `ticketIds` omits stay on their date. By default, they go along with its last ticket.
         leave_add_ons: Option<bool>,
+        /// The `ticketIds` of the error `seat_renewable`, to take these seats from their holders.
+        override_renewals: Option<Vec<EntityId>>,
     }
 }
 
@@ -73,8 +76,9 @@ impl ExchangeBody<'_> {
         let to = errors.require(self.to, "to", "Name the new tickets");
         let to = to.and_then(|raw| errors.object("to", raw, |to: TargetBody, errors| to.read(tickets.len(), errors)));
         let leaves_add_ons = errors.flag(self.leave_add_ons, "leaveAddOns").then_some(());
+        let despite_renewal = read_overrides(self.override_renewals, &mut errors);
         let (to, stock) = errors.settle(to)?;
-        Ok((Exchange { tickets, to, stock }, ExchangeFields { leaves_add_ons, despite_renewal: None }))
+        Ok((Exchange { tickets, to, stock }, ExchangeFields { leaves_add_ons, despite_renewal }))
     }
 }
 

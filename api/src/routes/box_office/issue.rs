@@ -20,9 +20,10 @@ use crate::extract::overdraft::Overdraft;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, address_quota, idempotency, language};
 use crate::routes::price_codes::read_code;
+use crate::routes::seasons::in_orders::read_overrides;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, path_id, request};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id, request};
 use crate::wire::headers::located;
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
@@ -70,6 +71,8 @@ request! {
         name: Option<String>,
         /// The address to which the tickets are sent. A buyer's own order keeps the address that it has.
         email: Option<String>,
+        /// The `ticketIds` of the error `seat_renewable`, to take these seats from their holders.
+        override_renewals: Option<Vec<EntityId>>,
     }
 }
 
@@ -85,6 +88,12 @@ request! {
         price_name: Option<String>,
         price: Option<Amount>,
     }
+}
+
+pub fn read_method(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<IssueMethod> {
+    let sent = fields::text(raw);
+    let method = IssueMethod::ALL.into_iter().find(|method| sent.as_deref() == Some(method.name()));
+    errors.require(method, "method", "method must be complimentary, cash, terminal, invoice or external")
 }
 
 fn read_part(part: PartBody, errors: &mut FieldErrors) -> Option<Vec<IssueItem>> {
@@ -130,7 +139,9 @@ impl IssueBody<'_> {
         }
         let external_id = self.external_id(&mut errors);
         let paid_again = errors.flag(self.paid_again, "paidAgain").then_some(());
-        let tagged = IssueFields { external_id, code, total, replaces, paid_again, ..IssueFields::default() };
+        let despite_renewal = read_overrides(self.override_renewals, &mut errors);
+        let tagged =
+            IssueFields { external_id, code, total, replaces, paid_again, despite_renewal, ..IssueFields::default() };
         if self.order_id.is_some() {
             let order = self.order_to_confirm(&mut errors);
             let (order, method) = errors.settle(order.zip(method))?;
@@ -156,9 +167,7 @@ impl IssueBody<'_> {
             }
             return None;
         }
-        let sent = fields::text(self.method);
-        let method = IssueMethod::ALL.into_iter().find(|method| sent.as_deref() == Some(method.name()));
-        errors.require(method, "method", "method must be complimentary, cash, terminal, invoice or external")
+        read_method(self.method, errors)
     }
 
     fn external_id(&self, errors: &mut FieldErrors) -> Option<String> {

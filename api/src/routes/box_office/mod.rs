@@ -4,15 +4,15 @@ mod actions;
 mod all_dates;
 mod answer_counts;
 mod bank_transfers;
-mod buyer_name;
+pub mod buyer_name;
 mod exchange;
 mod extend;
 mod group_seats;
 mod import;
-mod issue;
+pub mod issue;
 mod orders;
 mod totals;
-mod view;
+pub mod view;
 
 use self::import::earlier;
 pub use self::view::{is_of_box_office, respond_to_staff};
@@ -28,7 +28,7 @@ pub fn routes() -> ApiRoutes {
             "sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold too_many_tickets",
         ])
         .errors(&["order_cancelled order_complete order_expired order_not_found order_refunded payment_in_progress"])
-        .errors(&["already_repaid answers_required incomplete_set repayment_due sale_ended slot_closed"])
+        .errors(&["already_repaid answers_required incomplete_set repayment_due sale_ended seat_renewable slot_closed"])
         .ends_holds()
         .route(routes!(extend::extend), Need::BuyOrSell, Load::Exempt)
         .takes_if_match()
@@ -53,7 +53,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(import::import_sales), Need::Sell, Load::Begin)
         .errors(&["all_held barcode_twice category_full category_not_found outbox_full sale_suspended seat_taken"])
         .errors(&["seat_twice seller_banned seller_not_approved show_cancelled show_not_published shows_not_ready"])
-        .errors(&["sold_out ticket_not_found ticket_reserved ticket_sold unknown_category"])
+        .errors(&["seat_renewable sold_out ticket_not_found ticket_reserved ticket_sold unknown_category"])
         .errors(&["barcode_differs count_differs imported_differently unanswered_doubt"])
         .route(routes!(earlier::earlier_imports), Need::Sell, Load::Exempt)
         .route(routes!(group_seats::group_seats), Need::Sell, Load::Exempt)
@@ -76,7 +76,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(actions::refund_show_order), Need::Sell, Load::Exempt)
         .errors(&[REFUNDS])
         .route(routes!(exchange::exchange_tickets), Need::Sell, Load::Exempt)
-        .errors(&["incomplete_set slot_closed"])
+        .errors(&["incomplete_set seat_renewable slot_closed"])
         .takes_if_match()
         .errors(&["all_held category_not_found charge_disputed charge_not_captured line_closed managed_by_show"])
         .errors(&["no_adjacent_seats other_production outbox_full refunded_in_order resale_not_ready sale_ended"])

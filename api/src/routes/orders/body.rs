@@ -99,9 +99,9 @@ pub struct Placing {
 
 /// The members that orders by seat and by quantity share.
 pub struct OrderOptions {
-    code: Option<String>,
+    pub code: Option<String>,
     pub replaces: bool,
-    confirms: bool,
+    pub confirms: bool,
 }
 
 impl OrderOptions {

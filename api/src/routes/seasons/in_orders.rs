@@ -1,9 +1,10 @@
-//! What the responses about an order say of its season.
+//! What the requests and responses of other routes say of seasons.
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{Order, OrderStatus, SeatLabels};
-use holdfast_ledger::id::OrderId;
+use holdfast_ledger::id::{OrderId, TicketId};
+use holdfast_ledger::limits::PAGE_SCAN_MAX;
 use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::labels::seat_label;
@@ -11,6 +12,13 @@ use holdfast_model::orders::LineView;
 use holdfast_model::seasons::{CardView, OrderSeasonView, OrderSeatView, RenewalSeatView, RenewalView};
 
 use crate::app::Ledger;
+use crate::wire::fields::{self, FieldErrors, Raw};
+
+/// Reads the member `overrideRenewals`. An empty list is none.
+pub fn read_overrides(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<Vec<TicketId>> {
+    let read = |raw| fields::ids(raw, PAGE_SCAN_MAX);
+    errors.optional(raw, read, "overrideRenewals", "Must be at most 2,000 ids of seats").filter(|ids| !ids.is_empty())
+}
 
 /// Returns the section, the row and the label of a seat, as far as it has them.
 pub(super) fn parts(labels: Option<SeatLabels>) -> [Option<String>; 3] {

@@ -101,6 +101,14 @@ fn message(raw: Raw<'_>, errors: &mut FieldErrors) -> String {
     message
 }
 
+pub fn required_message(raw: Raw<'_>, errors: &mut FieldErrors) -> String {
+    let message = message(raw, errors);
+    if message.is_empty() && errors.is_empty() {
+        errors.add("message", "required", "Write a message");
+    }
+    message
+}
+
 /// Rejects a draft or a cancelled show, as the ledger does.
 pub fn check_published(id: ShowId, show: &Show) -> Result<(), ApiError> {
     let reason = match show.status {
@@ -233,10 +241,7 @@ pub async fn send_message(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (sent, id, mut errors) = (body.parse_known::<MessageBody>()?, path_id(&id, "id")?, FieldErrors::default());
-    let message = message(sent.message, &mut errors);
-    if message.is_empty() && errors.is_empty() {
-        errors.add("message", "required", "Write a message");
-    }
+    let message = required_message(sent.message, &mut errors);
     let message = errors.settle(Some(message))?;
     own_show(&app, &caller, id).await?;
     let done = idempotency::once(&app, &caller, &headers, Command::MessageBuyers { show: id, message }).await??;

@@ -6,11 +6,11 @@
 mod body;
 mod cancel_preview;
 mod categories;
-mod changes;
+pub mod changes;
 pub mod days;
 mod details;
 mod dry_run;
-mod jobs;
+pub mod jobs;
 mod list;
 mod matching;
 mod moved_seats;
@@ -22,15 +22,15 @@ pub mod plan;
 mod productions;
 pub mod questions;
 mod resale;
-mod seat_map;
+pub mod seat_map;
 mod seats;
-mod sections;
+pub mod sections;
 mod similar;
 mod slots;
 mod tickets;
 pub mod transcode;
 mod venue_map;
-mod view;
+pub mod view;
 pub mod visibility;
 mod waiting_list;
 
@@ -58,7 +58,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&[ALL_DATES, PRODUCTIONS])
         .route(routes!(productions::delete_draft), Need::Sell, Load::Exempt)
         .takes_if_match()
-        .errors(&["category_in_use show_not_draft"])
+        .errors(&["category_in_use date_in_season show_not_draft"])
         .route(routes!(productions::dates), Need::SellOrRead, Load::Exempt)
         .long_pages()
         .route(routes!(resale::resale_offers), Need::SellOrRead, Load::Look)

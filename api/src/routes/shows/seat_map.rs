@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::visibility::{found, visible};
-use crate::app::{App, Ledger};
+use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::Paging;
 use crate::extract::session::Identity;
 use crate::extract::{PageQuery, PathText, QueryOf};
@@ -31,7 +31,7 @@ pub struct SeatsQuery {
 /// Physically adjacent seats of one row. An aisle or a gap ends a segment.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-struct Segment<'a> {
+pub struct Segment<'a> {
     /// The segment's number, from 0, in plan order.
     number: u32,
     section: &'a str,
@@ -58,7 +58,7 @@ struct PlanSeat<'a> {
 }
 
 impl<'a> Segment<'a> {
-    fn new(row: &'a SegmentView) -> Segment<'a> {
+    pub fn new(row: &'a SegmentView) -> Segment<'a> {
         let seats = row.seats.seats.iter().enumerate().map(|(position, (label, ticket))| PlanSeat {
             label,
             ticket_id: *ticket,
@@ -89,19 +89,26 @@ pub async fn list(
     mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
-    let category = query.category_id.map(|id| path_id(&id, "categoryId")).transpose()?;
     let show = found(listing.read_first(&app, |state| visible(state, id, identity.caller())).await?)?.value;
-    let seen = match query.section {
-        None => listing.read(&app, |state, after, limit| query::segments(state, id, category, after, limit)).await?,
-        Some(section) => {
-            let sections = app.sections.of(&app.node, id, show.segments).await?;
-            let numbers = sections.segments(&section);
-            let mut seen = listing.read(&app, |state, after, limit| page_of(state, id, numbers, after, limit)).await?;
-            seen.value.rows.retain(|row| category.is_none_or(|category| category == row.segment.category));
-            seen
-        }
+    Ok(listing.respond(&read_page(&app, &listing, (id, show.segments), query).await?, Segment::new))
+}
+
+/// Reads the requested page of a show that has this number of segments.
+pub async fn read_page(
+    app: &App,
+    listing: &Paging,
+    (id, segments): (ShowId, u32),
+    query: SeatsQuery,
+) -> Result<Reading<Page<SegmentView>>, ApiError> {
+    let category = query.category_id.map(|id| path_id(&id, "categoryId")).transpose()?;
+    let Some(section) = query.section else {
+        return listing.read(app, |state, after, limit| query::segments(state, id, category, after, limit)).await;
     };
-    Ok(listing.respond(&seen, Segment::new))
+    let sections = app.sections.of(&app.node, id, segments).await?;
+    let numbers = sections.segments(&section);
+    let mut seen = listing.read(app, |state, after, limit| page_of(state, id, numbers, after, limit)).await?;
+    seen.value.rows.retain(|row| category.is_none_or(|category| category == row.segment.category));
+    Ok(seen)
 }
 
 /// Returns a page of the segments with these numbers. Its cursor is the last number.

@@ -6,12 +6,13 @@ use holdfast_ledger::entities::Segment;
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Page};
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::visibility::{found, visible};
-use crate::app::App;
+use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
 use crate::extract::session::Identity;
 use crate::extract::{PageQuery, PathText};
@@ -25,7 +26,7 @@ const SEGMENTS_PER_PAGE: usize = 5_000;
 /// A section of the seating plan.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Section)]
-struct SectionStock<'a> {
+pub struct SectionStock<'a> {
     /// Empty for the seats without a section.
     name: &'a str,
     /// In the order of the plan.
@@ -65,7 +66,18 @@ pub async fn list(
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
     let seen = found(listing.read_first(&app, |state| visible(state, id, identity.caller())).await?)?;
-    let sections = app.sections.of(&app.node, id, seen.value.segments).await?;
+    respond(&app, &listing, (id, seen.value.segments), seen.index, |_, _| Ok(())).await
+}
+
+/// Responds with a page of a show that has this number of segments. `narrow` may take free seats from the segments.
+pub async fn respond(
+    app: &App,
+    listing: &Paging,
+    (id, segments): (ShowId, u32),
+    log_index: u64,
+    narrow: impl Fn(&Ledger, &mut [(u32, Segment)]) -> Result<(), StoreError> + Send + Sync,
+) -> Result<Response, ApiError> {
+    let sections = app.sections.of(&app.node, id, segments).await?;
     let names = sections.names();
     // The cursor is the number of sections on earlier pages.
     let first =
@@ -76,9 +88,12 @@ pub async fn list(
         // One read per chunk, so that a long read does not delay applying entries.
         for numbers in sections.segments(name).chunks(PAGE_ROWS_MAX) {
             let segments = app.node.read(Consistency::Stale, |state| {
-                numbers.iter().map(|number| query::segment_stock(state, id, *number)).collect::<Result<Vec<_>, _>>()
+                let stock = |number: &u32| query::segment_stock(state, id, *number).map(|it| Some(*number).zip(it));
+                let mut segments =
+                    numbers.iter().filter_map(|it| stock(it).transpose()).collect::<Result<Vec<_>, _>>()?;
+                narrow(state, &mut segments).map(|()| segments)
             });
-            segments.await?.into_iter().flatten().for_each(|segment| section.add(segment));
+            segments.await?.into_iter().for_each(|(_, segment)| section.add(segment));
             read += numbers.len();
             tokio::task::yield_now().await;
         }
@@ -89,5 +104,5 @@ pub async fn list(
     }
     let end = first + rows.len();
     let next = (end < names.len()).then(|| format!("{end:08x}").parse().expect("a cursor is hex digits"));
-    Ok(listing.respond_with_page(&Page { rows, next }, seen.index, |section| section))
+    Ok(listing.respond_with_page(&Page { rows, next }, log_index, |section| section))
 }

@@ -61,11 +61,7 @@ pub fn show_view<'a>(stocked: &'a StockedShow) -> ShowView<'a> {
     ShowView {
         id: *id,
         kind: if show.organiser.is_some() { ShowKind::Organised } else { ShowKind::Open },
-        status: match show.status {
-            ShowStatus::Draft => StatusView::Draft,
-            ShowStatus::Published => StatusView::Published,
-            ShowStatus::Cancelled => StatusView::Cancelled,
-        },
+        status: status_view(show.status),
         version: show.version,
         production_id: show.production(),
         name: Cow::from(&details.name),
@@ -129,6 +125,14 @@ pub fn show_view<'a>(stocked: &'a StockedShow) -> ShowView<'a> {
             Some(Closed::NotStarted { sale_starts_ms: ms }) => show.renewals_end_ms(ms.saturating_sub(1)).map(rfc3339),
             _ => None,
         },
+    }
+}
+
+pub fn status_view(status: ShowStatus) -> StatusView {
+    match status {
+        ShowStatus::Draft => StatusView::Draft,
+        ShowStatus::Published => StatusView::Published,
+        ShowStatus::Cancelled => StatusView::Cancelled,
     }
 }
 

@@ -6,7 +6,7 @@ use holdfast_ledger::limits::{
 };
 use holdfast_ledger::outcome::{
     AnswerRefusal, BankField, BankRefusal, DiscountRefusal, Field, ListingField, ListingRefusal, OrganiserRefusal,
-    PriceRefusal, ProfileField, Refusal, SegmentFault,
+    PriceRefusal, ProfileField, Refusal, SeasonField, SeasonRefusal, SegmentFault,
 };
 
 /// Returns the name of the invalid field in requests and the rule that it breaks, or `None` for another code.
@@ -18,6 +18,7 @@ pub(super) fn field_and_message(refusal: &Refusal) -> Option<(String, String)> {
         StartInPast => ("startsAt", "The new start is in the past"),
         Bank(BankRefusal::Invalid(field)) => bank_field(*field),
         Listing(ListingRefusal::Invalid(field)) => return Some(listing_field(*field)),
+        Season(SeasonRefusal::Invalid(field)) => return Some(season_field(*field)),
         Organiser(OrganiserRefusal::InvalidProfile(field)) => profile_field(*field),
         Answer(AnswerRefusal::NotAsked { at }) => (
             &*format!("answers[{at}].questionId"),
@@ -80,6 +81,33 @@ fn bank_field(field: BankField) -> (&'static str, &'static str) {
         BankField::PercentMax => ("bankTransfer.percentMax", "The share is 1 to 100 percent"),
         BankField::PayBy => ("payBy", "The time to pay must be in the future, and not after the show's start"),
     }
+}
+
+fn season_field(field: SeasonField) -> (String, String) {
+    let (field, message) = match field {
+        SeasonField::Name => ("name", "The name is one line of up to 60 characters"),
+        SeasonField::Dates => {
+            ("showIds", "A season has 1 to 32 different dates of one organiser and one currency, none cancelled")
+        }
+        SeasonField::Prices => ("prices", "A season has 1 to 64 prices"),
+        SeasonField::Category { at } => (
+            &*format!("prices[{at}].category"),
+            "Each coming date needs a category of this name, seated on all or standing on all, and no add-on",
+        ),
+        SeasonField::PriceName { at } => {
+            (&*format!("prices[{at}].name"), "Each price of a category needs a name of its own")
+        }
+        SeasonField::Total { at } => (
+            &*format!("prices[{at}].total"),
+            "The total must be 0, or give each date a share that cards can be charged",
+        ),
+        SeasonField::Renews => {
+            ("renews", "A renewal needs another season or date of this organiser, and an end in the future")
+        }
+        SeasonField::Seats => ("seats", "Name one or more seats, each once"),
+        SeasonField::Seat => ("seat", "The order is no paid season ticket with this seat"),
+    };
+    (field.into(), message.into())
 }
 
 fn listing_field(field: ListingField) -> (String, String) {

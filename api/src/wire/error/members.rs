@@ -6,9 +6,10 @@ use holdfast_ledger::entities::{Listing, TicketChange};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::outcome::{
     AnswerRefusal, BankObstacle, BankRefusal, Bound, Closed, DiscountRefusal, ListingRefusal, OrganiserRefusal,
-    PriceRefusal, Refusal, RoomRefusal, TransferRefusal, Unavailable,
+    PriceRefusal, Refusal, RoomRefusal, SeasonRefusal, TransferRefusal, Unavailable,
 };
 use holdfast_model::bank_transfers::BankObstacleName;
+use holdfast_model::labels::seats_label;
 use holdfast_model::listings::RemarksView;
 use holdfast_model::prices::PriceClosed;
 use serde::Serialize;
@@ -170,6 +171,30 @@ pub(super) fn with_members(error: ApiError, refusal: &Refusal, now_ms: u64) -> A
                 Unavailable::Code | Unavailable::Ended => error,
             }
         }
+        Season(refusal) => season_members(error, refusal),
+        _ => error,
+    }
+}
+
+fn season_members(error: ApiError, refusal: &SeasonRefusal) -> ApiError {
+    use SeasonRefusal::*;
+    match refusal {
+        TotalChanged { total_minor, currency } => {
+            error.member("total", &Amount::new(*total_minor, *currency)).member("currency", currency)
+        }
+        SeatNotInSeason { ticket } => error.member("ticketId", ticket),
+        RenewalsOnly { until_ms } => error.member("until", &rfc3339(*until_ms)),
+        Renewable { seats } | RenewableTaken { seats } => {
+            let labels = seats.iter().map(|seat| {
+                let [section, row, label] = &seat.labels;
+                seats_label(section, row, &[label])
+            });
+            error
+                .member("ticketIds", &Vec::from_iter(seats.iter().map(|seat| seat.ticket)))
+                .member("showIds", &Vec::from_iter(seats.iter().map(|seat| seat.show)))
+                .member("seats", &Vec::from_iter(labels))
+        }
+        TooManyTaken { max } | TooManySeasons { max } | TooManyCards { max } => error.member("max", max),
         _ => error,
     }
 }

@@ -132,6 +132,11 @@ pub fn id<T: FromStr>(raw: Raw<'_>) -> Option<T> {
     text(raw)?.parse().ok()
 }
 
+/// Reads an array of at most `ids_max` ids.
+pub fn ids<T: FromStr>(raw: Raw<'_>, ids_max: usize) -> Option<Vec<T>> {
+    array(raw, ids_max)?.into_iter().map(|raw| id(Some(raw))).collect()
+}
+
 /// Reads an id from a path, or returns the 400 that names it.
 pub fn path_id<T: FromStr>(text: &str, field: &'static str) -> Result<T, ApiError> {
     text.parse().map_err(|_| ApiError::malformed_id(field))

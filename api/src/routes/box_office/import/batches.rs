@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use holdfast_ledger::command::{Command, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LatePrice};
-use holdfast_ledger::entities::ImportFile;
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 
@@ -49,7 +48,7 @@ fn orders(mut tickets: Vec<NewTicket>) -> Vec<ImportedOrder> {
 }
 
 /// Returns the commands for one date.
-pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: ImportFile) -> Vec<Batch> {
+pub fn of(show: ShowId, mut changes: Changes, notify: bool, fields: &ImportFields) -> Vec<Batch> {
     let batch = |import: Import, tagged: ImportFields| Batch {
         size: size(&import) + tagged.barcodes.as_ref().map_or(0, Vec::len) + tagged.prices.as_ref().map_or(0, Vec::len),
         emails: import.orders.iter().filter(|order| import.notify && order.email.is_some()).count(),
@@ -62,9 +61,7 @@ pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: ImportFile) ->
     let prices = std::mem::take(&mut changes.prices);
     let priced = |some: &[LatePrice]| ImportFields { prices: Some(some.to_vec()), ..ImportFields::default() };
     let late = late.chain(prices.chunks(BATCH_TICKETS).map(priced));
-    let imports = imports(changes, notify)
-        .into_iter()
-        .map(|import| batch(import, ImportFields { file: Some(file), ..ImportFields::default() }));
+    let imports = imports(changes, notify).into_iter().map(|import| batch(import, fields.clone()));
     late.map(|tagged| batch(Import::default(), tagged)).chain(imports).collect()
 }
 

@@ -8,13 +8,16 @@ use holdfast_intake::price::DecimalMark;
 use holdfast_intake::sales::{self, Field, Options, Run, SalesList, Status, Topic};
 use holdfast_intake::text::tidy;
 use holdfast_ledger::entities::ImportFile;
+use holdfast_ledger::id::TicketId;
 use holdfast_model::choices;
 use serde::de::DeserializeOwned;
 
 use super::earlier::file_of_id;
+use crate::routes::seasons::in_orders::read_overrides;
 use crate::routes::shows::plan::source::decoded;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw, request};
+use crate::wire::shapes::EntityId;
 
 /// The longest name of a source, in characters.
 const SOURCE_CHARS_MAX: usize = 100;
@@ -82,6 +85,8 @@ request! {
         date_order: Option<choices::DateOrder>,
         /// Whether a `point` or a `comma` precedes the decimals of prices, if the file does not show it.
         decimal_mark: Option<choices::DecimalMark>,
+        /// The `ticketIds` of the error `seat_renewable`, to take these seats from their holders.
+        override_renewals: Option<Vec<EntityId>>,
     }
 }
 
@@ -96,6 +101,7 @@ pub struct ImportRequest {
     pub is_undo: bool,
     pub notify: bool,
     pub assigns_seats: bool,
+    pub despite_renewal: Option<Vec<TicketId>>,
 }
 
 fn columns(raw: Raw<'_>) -> Option<Vec<(Field, String)>> {
@@ -197,6 +203,7 @@ impl ImportBody<'_> {
         let options = self.options(&mut errors);
         let notify = errors.flag(self.notify, "notify");
         let assigns_seats = errors.flag(self.assign_seats, "assignSeats");
+        let despite_renewal = read_overrides(self.override_renewals, &mut errors);
         let short =
             |raw| fields::text(raw).filter(|text| text.chars().count() <= SOURCE_CHARS_MAX).map(|text| tidy(&text));
         let source = errors.optional(self.source, short, "source", "Must be a string of at most 100 characters");
@@ -210,6 +217,7 @@ impl ImportBody<'_> {
             is_undo,
             notify,
             assigns_seats,
+            despite_renewal,
         }))
     }
 }

@@ -21,7 +21,7 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::sales::{DateSales, Doubt, Field, Run, Topic};
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, ImportFields};
 use holdfast_ledger::entities::{Permission, Show, ShowStatus};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::outcome::Reply;
@@ -132,6 +132,7 @@ async fn plan(
 ) -> Result<(ImportProgress, Vec<Batch>), ApiError> {
     let user = Some(caller.signed_in.user);
     let (notify, assigns_seats, source) = (request.notify, request.assigns_seats, request.source.clone());
+    let despite_renewal = request.despite_renewal.take();
     let may_be_imported = dates::have_sales(app, dates).await?;
     request.options.may_be_imported = may_be_imported;
     let (expected, confirmed) = (request.options.expected_tickets, request.options.confirmed.clone());
@@ -202,8 +203,9 @@ async fn plan(
     }
     let [file, _] = files;
     let changes: Vec<_> = all.into_iter().filter(|_| !is_check).map(|(id, _, changes)| (id, changes)).collect();
+    let fields = ImportFields { file: Some(file), despite_renewal, ..ImportFields::default() };
     let commands =
-        move || changes.into_iter().flat_map(|(id, changes)| batches::of(id, changes, notify, file)).collect();
+        move || changes.into_iter().flat_map(|(id, changes)| batches::of(id, changes, notify, &fields)).collect();
     Ok((progress, app.file_workers.run(user, commands).await?))
 }
 
