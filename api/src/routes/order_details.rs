@@ -138,7 +138,7 @@ impl OrderDetails {
         let mut details = OrderDetails::default();
         for (id, order) in orders {
             for (ticket, sale) in exchanged_sales(order) {
-                details.exchanged_days.entry(*id).or_default().push(days_of_sale(state, ticket, sale)?);
+                details.exchanged_days.entry(*id).or_default().push(days_of_sale(state, &mut shows, ticket, sale)?);
             }
             for line in &order.lines {
                 if let Some(ticket) = shows.ordered_ticket(state, line.ticket)? {

@@ -71,9 +71,10 @@ fn seat(Sale { show, details, zone, .. }: Sale, admits: DaysView) -> SeatView<'s
 pub(super) fn read_booking_lines(state: &Ledger, record: BookingRecord) -> Result<Vec<BookingLineView>, StoreError> {
     let BookingRecord { booking, sales, discounts, seasons, .. } = record;
     let mut views = Vec::with_capacity(sales.len());
+    let mut shows = query::LastShow::default();
     for (((line, (sale, terms)), discount), season) in booking.lines.iter().zip(sales).zip(discounts).zip(seasons) {
         let [net, tax, gross] = amounts(line.gross_minor, line.tax_minor, booking.currency);
-        let admits = days_of_sale(state, line.ticket, &sale)?;
+        let admits = days_of_sale(state, &mut shows, line.ticket, &sale)?;
         views.push(BookingLineView {
             ticket_id: line.ticket,
             title: sale.title.clone(),
@@ -154,7 +155,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             tax,
             gross,
             rates: rates(booking),
-            lines: read_booking_lines(state, query::receipt_record(state, order, at, booking.clone())?)?,
+            lines: read_booking_lines(state, query::receipt_record(state, (order, &row), at, booking.clone())?)?,
         });
     }
     Ok(views)

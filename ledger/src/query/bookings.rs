@@ -67,7 +67,14 @@ pub fn bookings_of_seller<S: Read>(
 
 /// Adds the descriptions to a booking of an order.
 pub fn booking_record<S: Read>(state: &State<S>, id: OrderId, booking: Booking) -> Result<BookingRecord, StoreError> {
-    let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
+    record_of(state, (id, &state.row_required::<Order>(Table::Orders, id.as_bytes())?), booking)
+}
+
+fn record_of<S: Read>(
+    state: &State<S>,
+    (id, order): (OrderId, &Order),
+    booking: Booking,
+) -> Result<BookingRecord, StoreError> {
     let payment = order.payments.last().map(|id| state.row_required::<Payment>(Table::Payments, id.as_bytes()));
     let intent_id = payment.transpose()?.and_then(|payment| payment.intent_id);
     let mut sales = Vec::with_capacity(booking.lines.len());
@@ -94,19 +101,18 @@ pub fn booking_record<S: Read>(state: &State<S>, id: OrderId, booking: Booking) 
         discounts,
         seasons,
         intent_id,
-        external_id: order.tagged.external_id,
+        external_id: order.tagged.external_id.clone(),
     })
 }
 
 /// Like [`booking_record`], with the tickets that the order had when it got its booking with this number.
 pub fn receipt_record<S: Read>(
     state: &State<S>,
-    id: OrderId,
+    (id, order): (OrderId, &Order),
     number: usize,
     booking: Booking,
 ) -> Result<BookingRecord, StoreError> {
-    let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
-    let mut record = booking_record(state, id, booking)?;
+    let mut record = record_of(state, (id, order), booking)?;
     for (line, (sale, _)) in record.booking.lines.iter_mut().zip(&mut record.sales) {
         let at = order.lines.iter().position(|it| it.ticket == line.ticket);
         if let Some(old) =

@@ -33,8 +33,13 @@ pub fn all_day_views(show: &Show) -> Vec<DayView> {
 }
 
 /// Returns the days of a ticket for the start that its sale names, so a later move changes no receipt.
-pub fn days_of_sale(state: &Ledger, ticket: TicketId, sale: &Sale) -> Result<DaysView, StoreError> {
-    let Some(mut ticket) = query::ticket(state, ticket)? else { return Ok(DaysView::default()) };
+pub fn days_of_sale(
+    state: &Ledger,
+    shows: &mut query::LastShow,
+    ticket: TicketId,
+    sale: &Sale,
+) -> Result<DaysView, StoreError> {
+    let Some(mut ticket) = shows.ticket(state, ticket)? else { return Ok(DaysView::default()) };
     // A sale does not record the time of a slot, which can change. Its title has the name of the slot.
     ticket.slot = None;
     if let Some((then_ms, now_ms)) = sale.details.starts_ms.zip(ticket.details.starts_ms) {
