@@ -6,6 +6,7 @@ mod discounts;
 mod edits;
 mod holds;
 mod listings;
+mod seasons;
 
 use holdfast_ledger::command::{
     Actor, Batch, Command, IdempotencyKey, NewCategory, NewPicture, NewSegment, NewTicket, Party, Preference,
@@ -620,6 +621,7 @@ pub fn about_shows() -> BoxedStrategy<Command> {
         about_seat_maps(),
         about_productions(),
         holds::commands(),
+        seasons::commands(),
         bank_transfers::commands(),
         discounts::commands(),
         edits::of_categories(),
@@ -1065,7 +1067,7 @@ pub fn command() -> BoxedStrategy<Command> {
         1 => at_the_door(),
         1 => at_the_box_office(),
         1 => prop_oneof![holds::commands(), edits::commands(), checkout::commands(), discounts::commands(), bank_transfers::commands()].boxed(),
-        1 => listings::commands(),
+        1 => prop_oneof![listings::commands(), seasons::commands()].boxed(),
         1 => about_rooms(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),

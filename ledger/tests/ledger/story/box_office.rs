@@ -25,6 +25,7 @@ use holdfast_ledger::query::{self, Dates, TillRow};
 use holdfast_ledger::storage::store::Write;
 
 use super::arguments::{Arguments, number, subject};
+use super::seasons::despite;
 use super::shows::{text, with_price};
 use super::{Fallible, Story};
 
@@ -86,8 +87,8 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                     seats.split(' ').map(|name| story.names.id(name).map(TicketId)).collect::<Fallible<_>>()?,
                 ),
             };
-            let tagged =
-                ExchangeFields { leaves_add_ons: arguments.take_key("leave").map(drop), despite_renewal: None };
+            let (leaves_add_ons, despite_renewal) = (arguments.take_key("leave").map(drop), despite(arguments, story)?);
+            let tagged = ExchangeFields { leaves_add_ons, despite_renewal };
             let exchange = Exchange { tickets: tickets(arguments, story)?, to, stock };
             Command::ExchangeTickets { show, order, exchange, tagged }
         }
@@ -116,7 +117,7 @@ pub fn refund_part<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fal
     Ok(amount.or(named.map(RefundPart::Tickets)).unwrap_or(RefundPart::All))
 }
 
-fn method(arguments: &mut Arguments) -> Fallible<IssueMethod> {
+pub fn method(arguments: &mut Arguments) -> Fallible<IssueMethod> {
     let name = text(arguments)?;
     Ok(IssueMethod::ALL.into_iter().find(|it| it.name() == name).ok_or("which method?")?)
 }
@@ -151,6 +152,7 @@ fn issue<S: Write>(
         items.extend(std::iter::repeat_n(IssueItem { stock, price_name, price_seen }, quantity));
     }
     let (name, email, tagged) = buyer(arguments);
+    let tagged = IssueFields { despite_renewal: despite(arguments, story)?, ..tagged };
     Ok(match method {
         Some(method) if tagged == IssueFields::default() => {
             Command::IssueTickets(Box::new(Issue { show, items, method, name, email }))

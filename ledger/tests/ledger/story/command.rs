@@ -108,6 +108,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         name if super::checkout::COMMANDS.contains(&name) => super::checkout::parse(name, &mut arguments, story)?,
         name if super::edits::COMMANDS.contains(&name) => super::edits::parse(name, &mut arguments, story)?,
         name if super::listings::COMMANDS.contains(&name) => super::listings::parse(name, &mut arguments, story)?,
+        name if super::seasons::COMMANDS.contains(&name) => super::seasons::parse(name, &mut arguments, story)?,
         "tick" => Command::Tick,
         "ack" => Command::AckOutbox {
             upto: arguments.next_pos().ok_or("up to what?")?.parse()?,

@@ -18,6 +18,7 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::Write;
 
 use super::arguments::{Arguments, number, subject};
+use super::seasons::despite;
 use super::shows::text;
 use super::{Fallible, Story};
 
@@ -62,7 +63,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
     Ok(Command::ImportOrders {
         show,
         import: Box::new(import),
-        tagged: ImportFields { file, barcodes, prices, despite_renewal: None },
+        tagged: ImportFields { file, barcodes, prices, despite_renewal: despite(arguments, story)? },
     })
 }
 

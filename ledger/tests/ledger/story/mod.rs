@@ -352,6 +352,7 @@ impl<S: Write> Story<S> {
             }
             "offered" | "answers" | "answer_counts" => self.printed_checkout(name, arguments)?,
             "listing" | "merge_effect" | "similar" => self.printed_listings(name, arguments)?,
+            "season_map" | "holders" | "renewals" | "cards" => self.printed_season(name, arguments)?,
             "staff" => self.printed_staff(arguments)?,
             "bookings" => self.printed_bookings(arguments)?,
             "receipts" => self.printed_receipts(arguments)?,

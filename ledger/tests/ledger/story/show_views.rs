@@ -22,7 +22,7 @@ use super::names::Names;
 use super::shows::{party, text};
 use super::{Fallible, Story};
 
-fn joined(items: impl Iterator<Item = String>, by: &str) -> String {
+pub fn joined(items: impl Iterator<Item = String>, by: &str) -> String {
     Some(items.collect::<Vec<_>>().join(by)).filter(|text| !text.is_empty()).unwrap_or_else(|| "none".into())
 }
 
@@ -129,7 +129,7 @@ impl<S: Write> Story<S> {
     }
 }
 
-fn row_of_seats(view: &SegmentView) -> String {
+pub fn row_of_seats(view: &SegmentView) -> String {
     let seats = view.seats.seats.iter().enumerate();
     let seats = seats.map(|(at, (label, _))| if view.segment.free >> at & 1 == 1 { label.clone() } else { ".".into() });
     let points = view.seats.placement.points.iter().map(|point| format!(" ({},{})", point.x, point.y));

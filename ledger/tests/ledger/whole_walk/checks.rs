@@ -214,9 +214,10 @@ fn has_tickets(order: &Order) -> bool {
     order.status.holds_tickets() || order.status == OrderStatus::Complete
 }
 
-/// Returns whether the buyer has chosen the order's tickets. Staff are not bound by the limit for each buyer.
+/// Returns whether the buyer has chosen the order's tickets. Staff and renewals are not bound by the limit for each buyer.
 fn is_buyers_own(order: &Order) -> bool {
-    order.issued.is_none() && !order.is_hold() && order.exchanged().is_empty()
+    let is_renewal = order.season().is_some_and(|season| season.renews.is_some());
+    order.issued.is_none() && !order.is_hold() && order.exchanged().is_empty() && !is_renewal
 }
 
 /// Returns the rare cases that this change of an order is.
@@ -224,7 +225,12 @@ fn cases(before: &Order, order: &Order) -> impl Iterator<Item = &'static str> {
     let is_confirmed = order.issued.is_some() && before.issued.is_none();
     let is_discounted = order.tagged.discounts.is_some();
     let gets_lost_payment = order.lost_payments().len() > before.lost_payments().len();
+    let is_season = order.season().is_some();
     let cases = [
+        (is_season && before.status == EXPIRED && order.is_sold(), "a season is sold late"),
+        (is_season && order.refunded_minor > before.refunded_minor, "a season is refunded"),
+        (is_season && order.exchanged().len() > before.exchanged().len(), "a season's line is exchanged"),
+        (order.season().is_some_and(|it| it.renews.is_some()) && order.is_sold(), "a season is renewed"),
         (gets_lost_payment && before.is_sold(), "a sold order gets a lost payment"),
         (gets_lost_payment && !before.is_sold(), "an unsold order gets a lost payment"),
         (is_confirmed && !order.is_hold(), "a buyer's order is confirmed"),

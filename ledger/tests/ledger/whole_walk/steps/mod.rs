@@ -14,6 +14,7 @@ mod payouts;
 mod refunds;
 mod reports;
 mod sale;
+mod seasons;
 mod shows;
 mod slots;
 
@@ -60,6 +61,7 @@ pub static TOPICS: &[Topic] = &[
     cluster::CLUSTER,
     festivals::FESTIVALS,
     slots::SLOTS_AND_SETS,
+    seasons::SEASONS,
     BANK_TRANSFERS,
 ];
 
