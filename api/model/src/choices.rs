@@ -26,6 +26,7 @@ macro_rules! choices {
 
 choices! {
     AccountRole = ["seller", "operator-read", "operator-admin"];
+    HolderGroup = ["holders", "renewals"];
     IssueMethod = ["complimentary", "cash", "terminal", "invoice", "external"];
     KeyScope = ["read", "sell", "buy"];
     PayoutByProvider = ["provider"];

@@ -72,7 +72,7 @@ const API_CODES: &[(&str, &str)] = &[
     ("body_too_large", "The body is larger than the operation allows"),
     ("broker_away", "The broker does not respond"),
     ("category_full", "The list of sales has more tickets of a category than are free"),
-    ("concurrent_change", "Another request changed the show at the same time"),
+    ("concurrent_change", "Another request changed the show or season at the same time"),
     ("count_differs", "The list of sales has another number of valid tickets than `expectedTickets`"),
     ("cross_site", "The request is cross-site"),
     ("currency_differs", "A ticket or show keeps its currency"),

@@ -161,7 +161,7 @@ pub async fn mark_sent(
 /// `POST /api/sales/orders/:id/refund`: refunds an issued order on all its dates, or the seller's loose tickets in an
 /// order. The body has `ticketIds` or `amount`; without a body, all that is left is refunded. For an issued order, it
 /// records that the caller has repaid the money, without a body also what a cancellation owes. That is for the organiser
-/// and managers.
+/// and managers. It also takes a season ticket, whose coming dates it refunds without a body.
 #[utoipa::path(
     post, path = "/api/sales/orders/{id}/refund", tag = "tickets", security(("session" = [])),
     params(IdempotencyParam), request_body = Option<RefundBody>,

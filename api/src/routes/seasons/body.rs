@@ -1,8 +1,9 @@
 //! The request bodies of a season, and of the seats of its orders.
 
 use holdfast_ledger::command::{NewSeason, NewSeasonPrice, SeasonOrder, SeasonPlace};
-use holdfast_ledger::entities::{Holders, PriceRules, Renews};
+use holdfast_ledger::entities::{Holders, PriceRules, Renews, Season};
 use holdfast_ledger::id::{OrderId, SeasonId};
+use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{
     CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, ORDER_TICKETS_MAX, PRICE_NAME_CHARS_MAX, SEASON_DATES_MAX,
     SEASON_NAME_CHARS_MAX, SEASON_PRICES_MAX,
@@ -11,23 +12,23 @@ use holdfast_ledger::secret::Secret;
 
 use crate::routes::price_codes::read_code;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Raw, request};
+use crate::wire::fields::{self, FieldErrors, Raw, changed, filled, request};
 use crate::wire::shapes::{Amount, EntityId, Time};
 
 const AN_AMOUNT: &str = "Must be an amount such as 10.50";
 
 request! {
-    /// A whole season.
+    /// A new season needs `name`, `showIds` and `prices`. In a change, an omitted member keeps its value.
     #[schema(as = NewSeason)]
     #[serde(rename_all = "camelCase")]
     pub struct SeasonBody<'a> {
         /// Up to 60 characters.
-        name: Required<String>,
+        name: Change<String>,
         /// Up to 32 organised shows of one organiser and one currency. They may be drafts.
-        show_ids: Required<Vec<EntityId>>,
-        /// Up to 64. A price keeps its count of seats while it keeps its category and its name.
-        prices: Required<Vec<PriceBody>>,
-        renews: Option<RenewsBody>,
+        show_ids: Change<Vec<EntityId>>,
+        /// Up to 64. A price keeps its rules and its count of seats while it keeps its category and its name.
+        prices: Change<Vec<PriceBody>>,
+        renews: Change<RenewsBody>,
     }
     READ_ONLY = [
         "acceptsCodes", "closed", "currency", "dates", "firstShowId", "id", "inUse", "organiserId", "renewalsUntil",
@@ -46,14 +47,14 @@ request! {
         /// The price of one seat on all dates. Each date gets an equal share, and the first also the remainder.
         total: Required<Amount>,
         /// It can be locked from then on.
-        from: Option<Time>,
+        from: Change<Time>,
         /// It can be locked before then.
-        until: Option<Time>,
+        until: Change<Time>,
         /// The maximum number of seats that are locked or sold at it.
         #[schema(maximum = 1_000_000)]
-        limit: Option<u32>,
+        limit: Change<u32>,
         /// Only buyers who give this code see the price or get it.
-        code: Option<String>,
+        code: Change<String>,
     }
     READ_ONLY = ["categoryId", "closed", "free", "left", "needsCode", "price", "seated", "sold"];
 }
@@ -89,28 +90,50 @@ request! {
 }
 
 impl SeasonBody<'_> {
-    pub fn read(&self) -> Result<Box<NewSeason>, ApiError> {
+    pub fn read(&self, saved: Option<&Season>) -> Result<Box<NewSeason>, ApiError> {
         let mut errors = FieldErrors::default();
-        let name = errors.line(self.name, "name", SEASON_NAME_CHARS_MAX);
+        let kept = |raw: Raw| saved.filter(|_| raw.is_none());
+        let name = kept(self.name).map(|it| it.name.clone());
+        let name = name.or_else(|| errors.line(filled(self.name), "name", SEASON_NAME_CHARS_MAX));
         let dates =
-            errors.require(fields::ids(self.show_ids, SEASON_DATES_MAX), "showIds", "Must be 1 to 32 ids of shows");
-        let prices = errors.require(fields::array(self.prices, SEASON_PRICES_MAX), "prices", "Must be 1 to 64 prices");
-        let prices = prices.into_iter().flatten().enumerate();
-        let prices = prices.filter_map(|(at, raw)| errors.element("prices", at, raw, price)).collect();
-        let renews = self.renews.and_then(|raw| errors.object("renews", raw, renews));
+            kept(self.show_ids).map(|it| it.dates.clone()).or_else(|| fields::ids(self.show_ids, SEASON_DATES_MAX));
+        let dates = errors.require(dates, "showIds", "Must be 1 to 32 ids of shows");
+        let mut prices = saved.map(saved_prices).unwrap_or_default();
+        if kept(self.prices).is_none() {
+            let sent =
+                errors.require(fields::array(self.prices, SEASON_PRICES_MAX), "prices", "Must be 1 to 64 prices");
+            let read = |(at, raw)| errors.element("prices", at, raw, |body, errors| price(body, &prices, errors));
+            prices = sent.into_iter().flatten().enumerate().filter_map(read).collect();
+        }
+        let renews = changed(self.renews, |raw| errors.object("renews", raw?, renews));
+        let renews = renews.unwrap_or(saved.and_then(|it| it.renews));
         errors.settle(name.zip(dates).map(|(name, dates)| Box::new(NewSeason { name, dates, prices, renews })))
     }
 }
 
-fn price(body: PriceBody, errors: &mut FieldErrors) -> Option<NewSeasonPrice> {
+fn saved_prices(season: &Season) -> Vec<NewSeasonPrice> {
+    let prices = season.prices.iter().map(|price| NewSeasonPrice {
+        category: season.categories[price.category].name.clone(),
+        name: price.name.clone(),
+        total: season.currency.display(price.total_minor),
+        rules: price.rules.clone(),
+    });
+    prices.collect()
+}
+
+fn price(body: PriceBody, saved: &[NewSeasonPrice], errors: &mut FieldErrors) -> Option<NewSeasonPrice> {
     let category = errors.line(body.category, "category", CATEGORY_NAME_CHARS_MAX);
     let name = errors.line(body.name, "name", PRICE_NAME_CHARS_MAX);
     let total = errors.require(fields::decimal(body.total), "total", AN_AMOUNT);
+    let is_same =
+        |sent: &Option<String>, saved: &str| sent.as_deref().is_some_and(|it| normalised(it) == normalised(saved));
+    let saved = saved.iter().find(|it| is_same(&category, &it.category) && is_same(&name, &it.name));
+    let old = saved.map(|it| it.rules.clone()).unwrap_or_default();
     let rules = PriceRules {
-        from_ms: errors.time_ms(body.from, "from", None),
-        until_ms: errors.time_ms(body.until, "until", None),
-        limit: body.limit.and_then(|_| errors.number(body.limit, "limit", 0..=CAPACITY_MAX)),
-        code: read_code(body.code, errors).map(Secret),
+        from_ms: changed(body.from, |raw| errors.time_ms(raw, "from", None)).unwrap_or(old.from_ms),
+        until_ms: changed(body.until, |raw| errors.time_ms(raw, "until", None)).unwrap_or(old.until_ms),
+        limit: changed(body.limit, |raw| errors.number(Some(raw?), "limit", 0..=CAPACITY_MAX)).unwrap_or(old.limit),
+        code: changed(body.code, |raw| read_code(raw, errors).map(Secret)).unwrap_or(old.code),
         ..PriceRules::default()
     };
     Some(NewSeasonPrice { category: category?, name: name?, total: total?, rules })
@@ -149,8 +172,8 @@ pub fn season_order(
 ) -> Box<SeasonOrder> {
     let wanted = fields::array(wanted, ORDER_TICKETS_MAX).filter(|wanted| !wanted.is_empty());
     let wanted = errors.require(wanted, "seats", "Must be 1 to 100 seats").into_iter().flatten().enumerate();
-    // One more than any order can have, so that the ledger names this season's limit.
     let all: Vec<_> = wanted.filter_map(|(at, raw)| errors.element("seats", at, raw, seats)).flatten().collect();
+    // One more than any order can have, so that the ledger names this season's limit.
     let seats = all.into_iter().take(ORDER_TICKETS_MAX + 1).collect();
     let total = errors.optional(total, fields::decimal, "total", AN_AMOUNT);
     Box::new(SeasonOrder { season, seats, total, renews, seed: Secret(rand::random()) })

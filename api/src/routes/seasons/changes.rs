@@ -3,40 +3,31 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::id::SeasonId;
+use holdfast_ledger::entities::Permission;
 use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::storage::codec;
 use holdfast_model::seasons::SeasonView;
 use http::{HeaderMap, StatusCode};
 
+use super::access::permitted;
 use super::body::SeasonBody;
 use super::view::{read_view, respond};
-use crate::app::App;
+use crate::app::{App, Done};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition::{check_untagged, if_match};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
+use crate::routes::shows::revised;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{located, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam};
 
-async fn put(
-    app: &App,
-    caller: &Caller,
-    headers: &HeaderMap,
-    id: Option<SeasonId>,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
-    let (new, version) = (body.parse_known::<SeasonBody>()?.read()?, if_match(headers)?);
-    let command = Command::PutSeason { season: id, version, new, tagged: Default::default() };
-    let done = idempotency::once(app, caller, headers, command).await??;
+async fn saved(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
     let Reply::Season { season, .. } = done.reply else { unreachable!("a change replies with its season") };
     let seen = app.read_own(done.index, |state| read_view(app, state, season, (Some(caller), None))).await?;
-    let response = match id {
-        Some(_) => respond(StatusCode::OK, seen, None)?,
-        None => located(respond(StatusCode::CREATED, seen, None)?, &format!("/api/seasons/{season}")),
-    };
-    Ok(marked(response, done.replayed))
+    let response = marked(respond(status, seen, None)?, done.replayed);
+    Ok(if status == StatusCode::CREATED { located(response, &format!("/api/seasons/{season}")) } else { response })
 }
 
 /// `POST /api/seasons`: creates a season. It is on sale once all its coming dates are published, even before their own
@@ -56,11 +47,14 @@ pub async fn create_season(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     check_untagged(&headers)?;
-    put(&app, &caller, &headers, None, body).await
+    let new = body.parse_known::<SeasonBody>()?.read(None)?;
+    let command = Command::PutSeason { season: None, version: None, new, tagged: Default::default() };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    saved(&app, &caller, StatusCode::CREATED, &done).await
 }
 
-/// `PUT /api/seasons/:id`: replaces the whole season. Sold seats keep their prices. The dates are fixed while an order
-/// is live or paid.
+/// `PUT /api/seasons/:id`: changes a season. Sold seats keep their prices. The dates are fixed while an order is live
+/// or paid.
 #[utoipa::path(
     put, path = "/api/seasons/{id}", tag = "seasons", security(("session" = [])), params(IdempotencyParam, IfMatchParam),
     request_body = SeasonBody,
@@ -73,7 +67,13 @@ pub async fn change_season(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    put(&app, &caller, &headers, Some(path_id(&id, "id")?), body).await
+    let (id, expected, sent) = (path_id(&id, "id")?, if_match(&headers)?, body.parse_known::<SeasonBody>()?);
+    let old = permitted(&app, &caller, id, Permission::Shows).await?.season;
+    let (new, version) = (sent.read(Some(&old))?, expected.or(Some(old.version)));
+    let command = Command::PutSeason { season: Some(id), version, new, tagged: Default::default() };
+    let request = idempotency::request_with_body(&headers, &body, |body| codec::encode(&(id, expected, body)).to_vec());
+    let done = revised(idempotency::once_for(&app, &caller, &headers, &request, command).await?, expected)?;
+    saved(&app, &caller, StatusCode::OK, &done).await
 }
 
 /// `DELETE /api/seasons/:id`: deletes a season that has no live or paid order. Its dates stay.

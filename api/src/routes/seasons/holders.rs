@@ -6,6 +6,7 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Holders, Permission};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_model::choices::HolderGroup;
 use holdfast_model::jobs::JobView;
 use holdfast_model::seasons::HolderView;
 use http::HeaderMap;
@@ -28,13 +29,14 @@ const GROUPS: &str = "Must be holders or renewals";
 
 /// Returns whether a word names those who may renew, rather than the season's own holders.
 fn names_renewals(word: &str) -> Option<bool> {
-    ["holders", "renewals"].contains(&word).then_some(word == "renewals")
+    HolderGroup::WORDS.contains(&word).then_some(word == "renewals")
 }
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct HoldersQuery {
     /// `renewals`: the earlier seats that may be renewed in this season. By default `holders`: its own paid seats.
+    #[param(value_type = Option<HolderGroup>, inline)]
     of: Option<String>,
 }
 
@@ -89,7 +91,7 @@ request! {
         /// Up to 2,000 characters, in several lines.
         message: Required<String>,
         /// `renewals`: invites those who can still renew a seat in this season. By default `holders`: its own.
-        to: Option<String>,
+        to: Option<HolderGroup>,
     }
 }
 

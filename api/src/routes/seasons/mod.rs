@@ -26,7 +26,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&[CHANGES])
         .route(routes!(changes::change_season), Need::Sell, Load::Exempt)
         .takes_if_match()
-        .errors(&[CHANGES, "renewal_over season_in_use"])
+        .errors(&[CHANGES, "concurrent_change renewal_over season_in_use"])
         .route(routes!(changes::delete_season), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["season_in_use"])

@@ -27,6 +27,7 @@ use crate::routes::shows::view::{sale_closed, status_view};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json};
+use crate::wire::shapes::EntityId;
 
 /// A page reads all dates of its seasons, so it is shorter than others.
 const PAGE_SEASONS_MAX: usize = 10;
@@ -160,6 +161,7 @@ pub async fn season(
 #[serde(rename_all = "camelCase")]
 pub struct SeasonsQuery {
     /// By default, the organiser for whom the caller acts.
+    #[param(value_type = Option<EntityId>)]
     organiser_id: Option<String>,
 }
 

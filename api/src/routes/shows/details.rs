@@ -300,7 +300,7 @@ pub async fn revise(
 pub fn revised(outcome: Result<Done, RefusedCommand>, expected: Option<u64>) -> Result<Done, ApiError> {
     match outcome {
         Err(RefusedCommand { refusal: Refusal::VersionMismatch { .. }, decided_at, .. }) if expected.is_none() => {
-            let message = "Another request changed the show at the same time; send this one again, with a new key";
+            let message = "Another request made a change at the same time; send this one again, with a new key";
             Err(ApiError::conflict("concurrent_change", message).log_index(decided_at))
         }
         outcome => Ok(outcome?),

@@ -34,7 +34,7 @@ pub mod view;
 pub mod visibility;
 mod waiting_list;
 
-pub use details::{Detailed, show};
+pub use details::{Detailed, revised, show};
 pub use view::{StockedShow, show_view};
 pub use visibility::{as_seen_by, visible, visible_ticket};
 

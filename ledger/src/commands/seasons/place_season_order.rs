@@ -29,13 +29,13 @@ pub(crate) fn run<S: Write>(
     replaces: bool,
 ) -> Decided {
     let user = caller.user()?;
-    let season = entry.season(order.season)?.ok_or(SeasonRefusal::NotFound)?;
     if let Some(id) = order.renews {
         let is_open = entry.linked_orders(caller)?.is_none_or(|linked| linked.contains(&id));
         if entry.order(id)?.ok_or(Refusal::OrderNotFound)?.user != user || !is_open {
             return Err(Refusal::NotOwner.into());
         }
     }
+    let season = entry.season(order.season)?.ok_or(SeasonRefusal::NotFound)?;
     let mut replaced = Vec::new();
     for id in if replaces { entry.locks_of(user)? } else { Vec::new() } {
         let old = entry.order_required(id)?;

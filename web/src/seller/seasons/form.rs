@@ -176,7 +176,7 @@ async fn body(visit: &Visit, form: &Form, saved: Option<&SeasonView>) -> Result<
         return Err(PageError::bad("required", "Enter a total for at least one category"));
     }
     let ids = Vec::from_iter(dates.iter().map(|date| date.id));
-    let mut body = json!({ "name": form.get("name"), "showIds": ids, "prices": prices });
+    let mut body = json!({ "name": form.get("name"), "showIds": ids, "prices": prices, RENEWS: null });
     let until = read_time(form, RENEWS_UNTIL, &zone, saved.and_then(|season| Some(season.renews.as_ref()?.until)))?;
     if let Some((kind, id)) = form.get(RENEWS).split_once(':') {
         let until = until.ok_or_else(|| PageError::field(RENEWS_UNTIL, "required", "Enter the end of the renewal"))?;
