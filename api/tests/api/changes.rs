@@ -51,12 +51,15 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
     let order = show.order(&guest, json!({"quantity": 1, "categoryId": floor})).await.is(201).id();
     guest.post("/api/payments", json!({"orderId": order, "token": "tok_visa", "email": new_email()})).await.is(201);
     let (hook, email) = (json!({"url": "https://example.org/hook"}), json!({"email": new_email()}));
+    let price = json!({"category": "Floor", "name": "Child", "total": 30});
+    let season = json!({"name": "2031", "showIds": [show.id], "prices": [price]});
     let id = match route.split_once("/{id}").map_or("", |(list, _)| list) {
         "/api/shows" => show.id.clone(),
         "/api/orders" => {
             client = guest;
             order.clone()
         }
+        "/api/seasons" => client.post("/api/seasons", season.clone()).await.is(201).id(),
         "/api/users/me/keys" => {
             client.post("/api/users/me/keys", json!({"name": "Site", "scopes": ["read"]})).await.is(201).id()
         }
@@ -111,6 +114,18 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "contactEmail": "box@example.org", "termsUrl": "https://example.org/t", "privacyUrl": "https://example.org/p",
             "language": "de",
         }),
+        "/api/seasons/{id}" => {
+            let mut later = Show::draft(&client, json!({"startsAt": "2099-07-01T18:00:00Z"})).await;
+            later.category(json!({"name": "Floor", "price": 20, "capacity": 9})).await;
+            json!({
+                "name": "2032", "showIds": [show.id, later.id],
+                "prices": [{
+                    "category": "Floor", "name": "Crew", "total": 50, "from": time(1), "until": time(2), "limit": 2,
+                    "code": "moth-lamp",
+                }, price],
+                "renews": {"seasonId": client.post("/api/seasons", season).await.is(201).id(), "until": time(1)},
+            })
+        }
         "/api/shows/{id}" => json!({
             "name": "Hamlet", "venue": "Barn", "city": "Leeds", "address": "1 Lane", "organiserName": "Players",
             "timeZone": "Europe/Berlin", "currency": "USD", "productionId": id, "description": "Long", "refundRule": "Ask",

@@ -17,6 +17,10 @@ const FIXED: &[(&str, &str)] = &[
     ("/api/orders/{id}/answers", "/0/ticketId"),
     // Another currency needs an amount.
     ("/api/organisers/me/discounts/{id}", "/currency"),
+    // The dates have no other category, and the organiser nothing else to renew.
+    ("/api/seasons/{id}", "/prices/0/category"),
+    ("/api/seasons/{id}", "/renews/seasonId"),
+    ("/api/seasons/{id}", "/renews/showId"),
     // A show keeps its currency.
     ("/api/shows/{id}", "/currency"),
     // The organiser has no other production.
@@ -54,7 +58,7 @@ fn other_values(document: &Value, name: &str, schema: &Value, shown: &Value) -> 
     let listed = parts(document, schema).into_iter().filter_map(|part| part["enum"].as_array()).flatten();
     let listed: Vec<Value> = listed.map(|it| if shown.is_array() { json!([it]) } else { it.clone() }).collect();
     let values = match (name, shown) {
-        ("apiVersion", _) => vec![Value::Null],
+        ("apiVersion" | "renews", _) => vec![Value::Null],
         ("bankTransfer", _) => vec![json!({"daysToPay": 3, "percentMax": 30})],
         ("colour", _) => vec![json!("#1c3c8a")],
         ("currency", _) => vec![json!("EUR")],

@@ -52,6 +52,7 @@ mod relisting;
 mod rights;
 mod room;
 mod search;
+mod seasons;
 mod shop_settings;
 mod shows;
 mod signed_tickets;

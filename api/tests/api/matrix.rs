@@ -50,8 +50,13 @@ const CALLERS: [&str; 17] = [
 ];
 
 /// The routes of an order that its buyer reads with the scope `read`, and its seller's staff with `sell`.
-const FOR_BUYER_OR_STAFF: [&str; 4] =
-    ["/api/orders/{id}", "/api/orders/{id}/answers", "/api/orders/{id}/bank-transfer", "/api/orders/{id}/receipts"];
+const FOR_BUYER_OR_STAFF: [&str; 5] = [
+    "/api/orders/{id}",
+    "/api/orders/{id}/renewals",
+    "/api/orders/{id}/answers",
+    "/api/orders/{id}/bank-transfer",
+    "/api/orders/{id}/receipts",
+];
 
 /// The callers that a route is for, according to the document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -165,6 +170,8 @@ pub struct Things {
     free_ticket: Option<String>,
     /// A published show, with a standing category and a seated one.
     show: Option<[String; 3]>,
+    /// A season of that show.
+    season: Option<String>,
     /// An account that operators may do something to.
     victim: Option<Person>,
 }
@@ -175,7 +182,7 @@ impl Things {
         let path = route.path.as_str();
         let is_about = |part: &str| path.contains(part);
         let mut things = Things::default();
-        if is_about("/shows/{id}") {
+        if is_about("/shows/{id}") || is_about("/seasons") {
             let mut show = Show::draft(owner, json!({})).await;
             let standing = show.category(json!({"name": "Standing", "price": 20, "capacity": 5})).await;
             let seated = show.category(json!({"name": "Stalls", "price": 30})).await;
@@ -184,6 +191,9 @@ impl Things {
                 show.send("PUT", "/room", json!({"mode": "anonymous"})).await.is(200);
             }
             things.show = Some([show.id, standing, seated]);
+            if is_about("/seasons/{id}") {
+                things.season = Some(owner.post("/api/seasons", things.new_season()).await.is(201).id());
+            }
             return things;
         }
         if is_about("/tickets/{id}/listing") {
@@ -228,10 +238,16 @@ impl Things {
         things
     }
 
+    fn new_season(&self) -> Value {
+        let show = self.show.as_ref().map_or(NO_SUCH_ID, |[id, ..]| id);
+        json!({"name": "2027", "showIds": [show], "prices": [{"category": "Standing", "name": "Adult", "total": 50}]})
+    }
+
     /// Returns the route's path with the ids of these entities.
     pub fn path(&self, path: &str) -> String {
         let id = [
             ("/shows/{id}", &self.show.as_ref().map(|[id, ..]| id.clone())),
+            ("/seasons/{id}", &self.season),
             ("/tickets/{id}", &self.ticket),
             ("/orders/{id}", &self.order),
             ("/payments/{id}", &self.payment),
@@ -264,6 +280,8 @@ impl Things {
         let password = json!({ "password": PASSWORD });
         let victim = self.victim.as_ref().map_or("", |victim| victim.email.as_str());
         let seated = self.show.as_ref().map_or(NO_SUCH_ID, |[.., seated]| seated);
+        let standing = self.show.as_ref().map_or(NO_SUCH_ID, |[_, standing, _]| standing);
+        let seats = json!([{"categoryId": standing, "priceName": "Adult"}]);
         let body = match (route.method.as_str(), route.path.as_str()) {
             ("GET", _) => return None,
             ("POST", "/api/tickets") | ("PUT", "/api/tickets/{id}") => ticket,
@@ -284,7 +302,14 @@ impl Things {
             ("POST", "/api/operator/shows/{id}/postpone") => json!({"startsAt": "2041-04-17T19:30:00Z"}),
             ("POST", "/api/operator/shows/{id}/merge") => json!({"into": NO_SUCH_ID}),
             ("POST", "/api/operator/tickets/{id}/withdraw") => json!({"reason": "Forged"}),
-            ("POST", "/api/shows/{id}/messages") => json!({"message": "The doors open at seven."}),
+            ("POST", "/api/shows/{id}/messages" | "/api/seasons/{id}/messages") => {
+                json!({"message": "The doors open at seven."})
+            }
+            ("POST", "/api/seasons") => self.new_season(),
+            ("POST", "/api/seasons/{id}/orders") => json!({ "seats": seats }),
+            ("POST", "/api/seasons/{id}/issue") => json!({"seats": seats, "method": "cash"}),
+            ("POST", "/api/orders/{id}/renewals") => json!({"seats": seats, "seasonId": NO_SUCH_ID}),
+            ("POST", "/api/orders/{id}/cards") => json!({"seat": 1}),
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/issue") => json!({"quantity": 1, "method": "cash"}),
             ("POST", "/api/shows/{id}/orders/{orderId}/received") => json!({"amount": 20}),
@@ -439,6 +464,9 @@ fn check_rule(route: &Route, caller: &str, status: u16) -> Result<(), &'static s
         _ if is_nobody => must(status == 401, "it needs somebody who is signed in"),
         _ if caller == "key:sell" && route.method == "DELETE" && route.path == "/api/orders/{id}" => {
             must(is_refused, "this scope releases only holds")
+        }
+        _ if caller == "key:sell" && route.path == "/api/orders/{id}/cards" => {
+            must(is_refused, "this scope replaces only the cards of the key's buyers")
         }
         _ if caller == "key:sell" && FOR_BUYER_OR_STAFF.contains(&&*route.path) => {
             must(is_refused, "this scope has only the orders of the key's buyers")

@@ -23,10 +23,12 @@ const FORMS: &str = "after categoryId colour contactEmail corsOrigins country cu
 /// guest, and the first change of a profile or a bank account.
 const SOMETIMES_NEEDED: &[(&str, &str)] = &[
     ("/api/orders", "ticketId"),
+    ("/api/orders/{id}/renewals", "seasonId"),
     ("/api/organisers/me", "name"),
     ("/api/organisers/me/bank-account", "holder iban"),
     ("/api/organisers/me/discounts", "percent"),
     ("/api/payments", "token"),
+    ("/api/seasons", "name prices showIds"),
     ("/api/shows/{id}/issue", "method quantity"),
     ("/api/shows/{id}/issue/file", "text"),
     ("/api/shows/{id}/orders", "quantity"),

@@ -87,6 +87,13 @@ async fn business(world: &World) -> Business {
     for issue in [invoice, hold] {
         ids.push(show.send("POST", "/issue", issue).await.is(201).id());
     }
+    let prices = json!([{"category": "Floor", "name": "Crew", "total": 5, "code": PRICE_CODE}]);
+    let season =
+        seller.post("/api/seasons", json!({"name": "2027", "showIds": [show.id], "prices": prices})).await.is(201);
+    let seats = json!([{"categoryId": season.body["prices"][0]["categoryId"], "priceName": "Crew"}]);
+    let issue = json!({"seats": seats, "method": "cash", "name": "Lindqvist", "email": "secret-counter@example.com"});
+    seller.post(&format!("/api/seasons/{}/issue", season.id()), issue).await.is(201);
+    ids.push(season.id());
     let texts = [BUYER, PRICE_CODE, DISCOUNT_CODE].into_iter().chain(PEOPLE);
     let tokens = [&ticket["code"], &ticket["token"], &gate["token"]].map(|token| token.as_str().unwrap());
     ids.push(order.clone());
