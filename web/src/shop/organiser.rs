@@ -17,7 +17,7 @@ use crate::ui::views::Card;
 use crate::ui::visit::Visit;
 
 const CARDS_PER_PAGE: usize = 48;
-const SEASONS_MAX: usize = 20;
+const SEASONS_MAX: usize = 10;
 
 #[derive(Template)]
 #[template(path = "organiser.html")]

@@ -6,6 +6,7 @@ use axum::extract::Path;
 use axum::response::Response;
 use holdfast_events::wire::refunds::{RefundChannel, RefundHold};
 use holdfast_language::Locale;
+use holdfast_ledger::id::OrderId;
 use holdfast_model::deliveries::DeliveryHoldName;
 use holdfast_model::refunds::RefundView;
 use holdfast_model::seasons::RenewalView;
@@ -258,12 +259,36 @@ pub async fn show(visit: Visit, Path(at): Path<OrderPath>, uri: Uri) -> Result<R
     ok(&OrderPage { notice: notice(&order.order, done), opens_refund, ..order })
 }
 
+/// Returns one line for each date of an order, the earliest first.
+fn first_lines(order: &Order) -> Vec<&Line> {
+    let mut lines = Vec::from_iter(&order.tickets);
+    lines.sort_by_key(|line| (line.seat.starts_ms(), line.seat.show_id));
+    lines.dedup_by_key(|line| line.seat.show_id);
+    lines
+}
+
+/// Returns the valid tickets of an issued order on all its dates.
+async fn on_all_dates(visit: &Visit, id: OrderId) -> Result<Vec<Held>, PageError> {
+    let order: Order = visit.api.get(format!("/api/orders/{id}")).uncounted().json().await?;
+    let mut tickets = Vec::new();
+    for line in first_lines(&order) {
+        if let Some(show) = line.seat.show_id.filter(|_| !line.show_cancelled) {
+            let path = format!("/api/shows/{show}/orders/{id}/tickets");
+            tickets.extend(visit.api.get(path).uncounted().json::<Vec<Held>>().await?);
+        }
+    }
+    Ok(tickets)
+}
+
 /// `GET /sell/shows/{id}/orders/{order}/tickets.pdf`: the tickets in their order's language.
 pub async fn pdf(visit: Visit, Path(ids): Path<Ids>) -> Result<Response, PageError> {
     visit.signed_in()?;
     let mut tickets: Vec<Held> = visit.api.get(format!("/api{}/tickets", path(&ids))).json().await?;
-    tickets.retain(|ticket| ticket.token.is_some());
     let order: Order = visit.api.get(format!("/api{}", path(&ids))).uncounted().json().await?;
+    if order.season.is_some() {
+        tickets = on_all_dates(&visit, order.id).await?;
+    }
+    tickets.retain(|ticket| ticket.token.is_some());
     let language = order.language.as_ref().or(visit.brand.languages().first());
     Locale::of(language.map_or("en", String::as_str)).scope(pdf_of(&visit, tickets)).await
 }

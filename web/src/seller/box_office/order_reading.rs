@@ -10,7 +10,7 @@ use crate::ui::visit::Visit;
 
 pub struct VisibleOrder {
     pub order: Order,
-    /// The issued order with all its dates, if it has others.
+    /// The issued order or the season order with all its dates, if it has others.
     pub all_dates: Option<Order>,
     /// `None` unless the visitor is on the staff of this show, and the page has only its tickets.
     pub show: Option<Show>,
@@ -28,7 +28,7 @@ impl VisibleOrder {
             }
             (None, false) => return Err(PageError::forbidden()),
         };
-        let all_dates = read_all_dates(visit, &mut order).await?;
+        let all_dates = read_all_dates(visit, &mut order, show.is_some()).await?;
         Ok(VisibleOrder { order, all_dates, show, operator })
     }
 }
@@ -61,10 +61,12 @@ async fn read_for_staff(visit: &Visit, ids: &Ids) -> Result<(Show, Order), PageE
     Ok((show, visit.api.get(format!("/api{}", path(ids))).json().await?))
 }
 
-/// Reads all dates of an issued order that an exchange may have spread over several. A repayment settles whole refunds,
-/// so those that `part` is owed get their whole amounts.
-async fn read_all_dates(visit: &Visit, part: &mut Order) -> Result<Option<Order>, PageError> {
-    if part.method.is_none() || part.exchanged.is_empty() || !part.may_refund {
+/// Reads all dates of a season order, or of an issued order that an exchange may have spread over several. A repayment
+/// settles whole refunds, so those that `part` is owed get their whole amounts.
+async fn read_all_dates(visit: &Visit, part: &mut Order, is_staff: bool) -> Result<Option<Order>, PageError> {
+    let is_spread = part.method.is_some() && !part.exchanged.is_empty() && part.may_refund;
+    let is_season = is_staff && part.season.is_some() && (part.is_complete() || part.is_refunded());
+    if !is_spread && !is_season {
         return Ok(None);
     }
     let whole: Order = visit.api.get(format!("/api/orders/{}", part.id)).uncounted().json().await?;
