@@ -9,8 +9,8 @@ import { canCheckSignatures } from "./gate-codes.js";
  * @typedef {{ category: string, quantity: number, used: boolean, answers?: Answer[] }} AddOn
  * @typedef {Code & { orderNumber: string, title: string, category?: string, priceName?: string, name?: string,
  *   section?: string, row?: string, seat?: string, admittedAt?: string, gate?: string, barcodeHash?: string,
- *   days?: number[], entry?: Entry, answers?: Answer[], addOns?: AddOn[], reason?: string }} Ticket
- * @typedef {{ from: string, until: string, admitsFrom: string, endsAt: string }} Entry
+ *   days?: number[], entry?: Slot, answers?: Answer[], addOns?: AddOn[], reason?: string }} Ticket
+ * @typedef {{ from: string, until: string, admitsFrom: string, endsAt: string }} Slot
  * @typedef {{ number: number, date: string, endsAt: string }} Day
  * @typedef {{ kid: string, x: string }} Key
  * @typedef {{ showId: string, gate: string, startsAt: string, timeZone: string, cancelled: boolean, admitted: number, expected: number, conflicts: number,

@@ -2,7 +2,7 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [days=2+3\|none] [entry=60+30] [tax=N] [code_only=true] [all=true] [later=s2:60]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=`, `set=` and `was=`; the tax is in thousandths of a percent. |
+//! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [days=2+3\|none] [entry="60+30"] [tax=N] [code_only=true] [all=true] [later="s2:60"]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=`, `set=` and `was=`; the tax is in thousandths of a percent. |
 //! | `prices s1` | prints the categories, with times in hours |
 //! | `slots s1` | prints the times of the slots, and the end of the sale |
 //! | `bob: parties s1 "c1 Early -" "c2 -" [code=…]` | one order: each category, and a price for each ticket; `-` names none |
