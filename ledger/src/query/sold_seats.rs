@@ -16,6 +16,8 @@ use crate::storage::tables::Table;
 const FILLERS: [&str; 6] = ["row", "seat", "reihe", "platz", "fila", "asiento"];
 /// The most orders that one typed seat finds. Without its section, it may be in every one.
 const ORDERS_MAX: usize = 20;
+/// The longest label of a seat that the search of the whole shop finds.
+const TYPED_SEAT_CHARS_MAX: usize = 4;
 
 /// Returns the sold seats that are kept back, in the order of the plan.
 pub fn kept_sold_seats<S: Read>(
@@ -55,8 +57,10 @@ fn readings(typed: &str) -> Vec<[String; 3]> {
 pub(super) struct TypedSeat(Vec<[String; 3]>);
 
 impl TypedSeat {
+    /// A longer label than [`TYPED_SEAT_CHARS_MAX`] is taken for a part of an id or an address, which have indexes.
     pub fn new(typed: &str) -> TypedSeat {
-        TypedSeat(readings(typed))
+        let is_short = |[_, _, seat]: &[String; 3]| seat.chars().count() <= TYPED_SEAT_CHARS_MAX;
+        TypedSeat(readings(typed).into_iter().filter(is_short).collect())
     }
 
     pub fn may_be_seat(&self) -> bool {
