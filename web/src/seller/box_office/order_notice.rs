@@ -1,6 +1,7 @@
 //! What the page of an order reports after a form. The order decides the words, so that they say what has happened.
 
 use holdfast_events::wire::refunds::{RefundChannel, RefundHold, RefundState};
+use holdfast_model::amounts::of_minor;
 
 use crate::ui::views::Order;
 
@@ -8,6 +9,11 @@ use crate::ui::views::Order;
 pub fn notice(order: &Order, done: &str) -> String {
     match done {
         "refund" | "amount" => format!("{} {}", tickets_after_refund(order), money_after_refund(order)).trim().into(),
+        "season" => {
+            let totals = [Some(order.total), order.other_shows_total].into_iter().flatten();
+            let total = of_minor(totals.filter_map(|total| total.minor(order.currency)).sum(), order.currency);
+            format!("The season tickets are issued, for {total} in all. Print their cards below.")
+        }
         _ => of_other_action(order, done).into(),
     }
 }
@@ -55,7 +61,6 @@ fn of_other_action(order: &Order, done: &str) -> &'static str {
             "The tickets are exchanged. The new ones are on their way to the buyer."
         }
         "exchange" => "The tickets are exchanged. Print the new ones, because the old codes no longer work.",
-        "season" => "The season tickets are issued. Print their cards below.",
         "card" if order.email.is_some() && !order.email_rejected => "The new card is on its way to the buyer.",
         "card" => "The seat has a new card. Print it, because the earlier one no longer works.",
         "season-relisted" => "The coming dates are refunded, and their tickets go on sale again.",

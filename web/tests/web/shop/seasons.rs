@@ -124,7 +124,13 @@ async fn staff_issue_a_season_and_refund_the_coming_dates_of_a_seat() {
     let season = format!("/sell{}", season_of(&games, Value::Null).await);
     let typed = [("method", "cash"), ("name", "=Ada")];
     let issued = choose(&staff, &format!("{season}/box-office"), &[0, 1], &typed).await.is(303).location;
-    staff.get(&issued).await.is(200).has("Print the cards").has("Refund the coming dates: $60.00");
+    staff
+        .get(&issued)
+        .await
+        .is(200)
+        .has("for $120.00 in all")
+        .has("Print the cards")
+        .has("Refund the coming dates: $60.00");
     let pdf = pdf_text(&staff.file(&issued.replace("?done=season", "/tickets.pdf")).await);
     assert_eq!(pdf.matches("2 dates, from").count(), 2, "{pdf}");
     staff.get(&format!("{season}/holders.csv")).await.is(200).has("'=Ada,,North,A,2,Main,Adult,");
