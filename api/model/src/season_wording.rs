@@ -2,6 +2,7 @@
 
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_language::t;
+use holdfast_ledger::id::OrderId;
 
 use crate::amounts;
 use crate::display::ShowNotes;
@@ -28,7 +29,7 @@ pub fn period<'a, 'b: 'a>(dates: impl IntoIterator<Item = &'a SeatView<'b>>) -> 
     }
 }
 
-/// Groups the tickets that one card opens. A ticket without a card is a group of its own.
+/// Groups the tickets that one card opens, in the order of the seats. A ticket without a card is a group of its own.
 pub fn by_card<'a, T>(tickets: &'a [T], card_of: impl Fn(&'a T) -> Option<&'a CardView>) -> Vec<Vec<&'a T>> {
     let mut groups: Vec<Vec<&T>> = Vec::new();
     for ticket in tickets {
@@ -38,6 +39,7 @@ pub fn by_card<'a, T>(tickets: &'a [T], card_of: impl Fn(&'a T) -> Option<&'a Ca
             None => groups.push(vec![ticket]),
         }
     }
+    groups.sort_by_key(|group| card_of(group[0]).map(|card| (card.season_id, card.seat)));
     groups
 }
 
@@ -153,6 +155,11 @@ impl SeasonView {
 impl RenewalView {
     pub fn has_open_seat(&self) -> bool {
         self.seats.iter().any(|seat| seat.renewed_by.is_none())
+    }
+
+    /// Returns the first order that renews one of its seats.
+    pub fn renewed_by(&self) -> Option<OrderId> {
+        self.seats.iter().find_map(|seat| seat.renewed_by)
     }
 }
 

@@ -24,28 +24,33 @@ impl Purchase {
     }
 }
 
-/// Returns the cards of one season with the dates that they open. Each element of `cards` has the tickets of one.
+/// Returns the cards of one season. Each element of `cards` has the tickets of one.
 fn group_of(name: &str, cards: &[Vec<&Pass>]) -> Group {
-    let mut tickets = cards.concat();
-    tickets.sort_by_key(|pass| (pass.seat.starts_ms(), pass.seat.show_id));
-    tickets.dedup_by_key(|pass| pass.seat.show_id);
-    let mut group = Group::of(&tickets[0].details());
-    (group.name, group.starts, group.is_season) = (name.into(), period(tickets.iter().map(|pass| &pass.seat)), true);
+    let mut group = Group::of(&cards[0][0].details());
+    let period = period(cards.iter().flatten().map(|pass| &pass.seat));
+    (group.name, group.starts, group.is_season) = (name.into(), period, true);
     for first in cards.iter().map(|tickets| tickets[0]) {
-        let title =
-            in_one_line(&[first.holder_name.as_deref().unwrap_or_default().into(), first.details().short_name()]);
+        let holder = first.holder_name.as_deref().unwrap_or_default();
+        let title = in_one_line(&[holder.into(), first.details().short_name()]);
         group.lines.push(EmailLine { title, price: String::new(), code_of: Some(first.ticket_id) });
-    }
-    for date in tickets {
-        let starts = date.seat.starts().map(|starts| starts.local).unwrap_or_default();
-        let title = in_one_line(&[starts, date.details().event().into()]);
-        group.lines.push(EmailLine { title, price: String::new(), code_of: None });
     }
     group
 }
 
+/// Returns a line for each date of these tickets, the earliest first.
+fn dates_of(mut tickets: Vec<&Pass>) -> Vec<EmailLine> {
+    tickets.sort_by_key(|pass| (pass.seat.starts_ms(), pass.seat.show_id));
+    tickets.dedup_by_key(|pass| pass.seat.show_id);
+    let line = |date: &Pass| EmailLine {
+        title: date.details().event().into(),
+        price: date.seat.starts().map(|starts| starts.local).unwrap_or_default(),
+        code_of: None,
+    };
+    tickets.into_iter().map(line).collect()
+}
+
 impl EmailContent {
-    /// Puts each card in the place of the codes of the tickets that it opens.
+    /// Puts each card in the place of the codes of the tickets that it opens, and lists their dates below.
     pub(super) fn with_cards(mut self) -> EmailContent {
         let passes = self.passes.as_deref().unwrap_or_default();
         let mut cards = by_card(passes, |pass| pass.card.as_ref());
@@ -55,7 +60,6 @@ impl EmailContent {
         }
         let season =
             |tickets: &Vec<&Pass>| tickets[0].card.as_ref().map(|card| (card.season_id, card.season_name.clone()));
-        cards.sort_by_key(season);
         let seasons = cards.chunk_by(|one, other| season(one) == season(other));
         let mut groups = Vec::from_iter(seasons.filter_map(|cards| Some(group_of(&season(&cards[0])?.1, cards))));
         let has_card =
@@ -64,7 +68,8 @@ impl EmailContent {
             group.lines.retain(|line| !has_card(line));
             groups.extend(Some(group).filter(|group| !group.lines.is_empty()));
         }
-        EmailContent { groups, ..self }
+        let lines = [dates_of(cards.concat()), std::mem::take(&mut self.lines)].concat();
+        EmailContent { groups, lines, ..self }
     }
 
     #[cfg(not(madsim))]

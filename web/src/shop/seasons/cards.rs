@@ -31,8 +31,8 @@ pub struct ShownDate {
     pub starts: VenueTime,
     /// The page of its tickets, while the buyer has one.
     pub page: Option<String>,
-    /// What has become of the tickets that the cards no longer open.
-    pub notes: Vec<&'static str>,
+    /// What has become of the tickets that the cards no longer open. Each names its seat, unless it is for all.
+    pub notes: Vec<String>,
 }
 
 /// Returns the cards that open one of the buyer's tickets.
@@ -58,9 +58,12 @@ pub fn dates(order: &Order, bought: &[Held]) -> Vec<ShownDate> {
     };
     let page = |show: Option<ShowId>| bought.iter().find(|held| held.seat.show_id == show).map(Held::page);
     let date = |lines: &[&Line]| {
-        let (seat, mut notes) = (&lines[0].seat, Vec::from_iter(lines.iter().filter_map(note)));
-        notes.sort_unstable();
-        notes.dedup();
+        let seat = &lines[0].seat;
+        let named = |line: &&Line| Some(format!("{}: {}", line.short_name(), note(line)?));
+        let notes = match note(&lines[0]) {
+            Some(first) if lines.iter().all(|line| note(line) == Some(first)) => vec![first.into()],
+            _ => lines.iter().filter_map(named).collect(),
+        };
         let name = seat.event_name.as_deref().unwrap_or_default().into();
         Some(ShownDate { name, starts: seat.starts()?, page: page(seat.show_id), notes })
     };

@@ -76,9 +76,10 @@ impl Picker {
         };
         let is_open = season.closed.is_none() && (is_for_staff || season.closed_label().is_none());
         let (choice, (legend, mut seat_prices)) = (FormState::of_owned(view.choice.clone()), seated(&season));
+        // During a renewal, the map would show buyers the holders' seats as free.
+        let has_map = !legend.swatches.is_empty() && (is_for_staff || season.renewals_until.is_none());
         let mut map = None;
-        if let Some(first) = first.as_ref().filter(|first| !legend.swatches.is_empty() && !first.sections().is_empty())
-        {
+        if let Some(first) = first.as_ref().filter(|first| has_map && !first.sections().is_empty()) {
             let kept = if is_for_staff { Some(StaffSeats::read(visit, first, Vec::new()).await?) } else { None };
             let map = map.insert(SeatMap::of_season(visit, (&season, first), legend, (path, view), kept).await?);
             map.is_open = is_open;
@@ -163,10 +164,15 @@ pub fn view_with(uri: &Uri, form: &Form) -> View {
     View { choice: View::from(form.fields().to_vec()).choice, ..view }
 }
 
+/// Returns the seat that an order has not got, if that is why it was rejected.
+pub fn lost_seat(error: &PageError) -> Option<String> {
+    let is_lost = ["ticket_reserved", "ticket_sold", "ticket_withdrawn", "seat_not_in_season"].contains(&error.code());
+    error.member("ticketId").filter(|_| is_lost)
+}
+
 /// Returns why an order was rejected. A seat that is gone leaves the view's choice.
 pub fn reason(error: &PageError, view: &mut View) -> String {
-    let is_lost = ["ticket_reserved", "ticket_sold", "ticket_withdrawn", "seat_not_in_season"].contains(&error.code());
-    if let Some(lost) = error.member("ticketId").filter(|_| is_lost) {
+    if let Some(lost) = lost_seat(error) {
         view.choice.retain(|(name, value)| name != "seat" || !value.starts_with(&lost));
         return t!("season-seat-is-taken").into();
     }

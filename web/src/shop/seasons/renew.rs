@@ -5,13 +5,12 @@ use axum::extract::Path;
 use axum::response::Response;
 use holdfast_model::seasons::SeasonView;
 
+use super::reading;
 use super::renewal::{self, RENEW, Renewal};
-use super::{picker, reading};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::placing;
 use crate::shop::shows::code::{CODE, Code};
-use crate::shop::shows::view::View;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::visit::Visit;
@@ -61,8 +60,8 @@ pub async fn hold(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Resp
         Err(error) if error.is_correctable() => {
             // Prices may have changed, so the choices begin again.
             let sent = if error.code() == "season_total_changed" { Form::default() } else { form };
-            let alert = picker::reason(&error, &mut View::default());
-            page(error.status, &RenewPage { alert, ..RenewPage::read(&visit, &ids, &sent).await? })
+            let shown = RenewPage::read(&visit, &ids, &sent).await?;
+            page(error.status, &RenewPage { alert: shown.renewal.reason(&error), ..shown })
         }
         result => result,
     }

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use super::picker::{self, open_prices, suggested};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
+use crate::shop::shows::view::View;
 use crate::ui::form::Form;
 use crate::ui::visit::Visit;
 
@@ -17,6 +18,8 @@ pub const RENEW: &str = "renew-";
 
 pub struct RenewedSeat {
     pub field: String,
+    /// Empty for a standing place.
+    ticket_id: String,
     pub label: String,
     /// The value, the label and the amount in minor units of each price. Empty if the seat cannot be renewed.
     pub prices: Vec<(String, String, u64)>,
@@ -54,9 +57,19 @@ impl Renewal {
                 chosen: if sent.fields().is_empty() { first } else { sent.get(&field).into() },
                 renewed_by: seat.renewed_by,
                 field,
+                ticket_id: ticket,
             });
         }
         Ok(Renewal { until: season.at_venue(&renewal.until).text, seats })
+    }
+
+    /// Returns why its form was rejected. A seat that is gone is named, because the form has no other.
+    pub fn reason(&self, error: &PageError) -> String {
+        match picker::lost_seat(error).map(|lost| self.seats.iter().find(|seat| seat.ticket_id == lost)) {
+            Some(Some(seat)) if seat.renewed_by.is_none() => t!("season-place-is-taken", place = seat.label),
+            Some(_) => t!("refusal-not_renewable").into(),
+            None => picker::reason(error, &mut View::default()),
+        }
     }
 
     /// Returns the number of seats that can still be renewed.

@@ -113,8 +113,23 @@ async fn a_cancelled_date_leaves_the_cards_valid() {
     let mut games = games(&Client::new().await, 2099, &[11, 12]).await;
     let (buyer, order) = buy(&season_of(&games, Value::Null).await, &[0]).await;
     assert!(games[0].send("POST", "/cancel", json!({})).await.status < 300);
-    let page = buyer.get(&order).await.is(200).has(">Cancelled</span>").has_not("id=\"show-cancelled\"");
+    let page = buyer.get(&order).await.is(200).has("\">Cancelled</span>").has_not("id=\"show-cancelled\"");
     assert_eq!(cards(&page).len(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_date_names_the_seat_that_was_passed_on_and_the_cards_keep_their_order() {
+    let games = games(&Client::new().await, 2099, &[11, 12]).await;
+    let (buyer, order) = buy(&season_of(&games, Value::Null).await, &[0, 1]).await;
+    let before = cards(&buyer.get(&order).await);
+    let ticket = buyer.get(&format!("/api{order}/tickets")).await.after("\"ticketId\":\"");
+    let send = format!("/my/tickets/{ticket}/send");
+    let transfer = buyer.submit(&send, &send, &[("ticket", &ticket), ("way", "link")]).await.is(303).location;
+    let token = buyer.get(&transfer).await.after("/transfers/accept?token=");
+    let accepted = json!({"token": token.split('<').next()});
+    assert!(Client::new().await.post("/api/transfers/accept", accepted).await.status < 300);
+    let page = buyer.get(&order).await.is(200).has("North, row A, seat 1 · Main (Adult): Sent to a friend");
+    assert_eq!(cards(&page), before);
 }
 
 #[tokio::test(start_paused = true)]
@@ -155,7 +170,8 @@ async fn a_holder_renews_before_anybody_else_gets_the_seat() {
 
     let renew = format!("{order}/renewals{}", next.trim_start_matches("/seasons"));
     holder.get(&order).await.is(200).has(&format!("href=\"{renew}\""));
-    let renewed = holder.open(&renew, "renew-0").await.send(&holder, &[("renew-1", "")]).await.is(303).location;
+    let form = holder.open(&renew, "renew-0").await;
+    let renewed = form.send(&holder, &[("renew-1", "")]).await.is(303).location;
     holder.get(&renewed).await.is(200).has("North, row A, seat 1").has("Pay $60.00");
     let holders = staff.get(&format!("{manage}?of=renewals")).await.is(200);
     assert_eq!(holders.html.matches(">Renewed<").count(), 1);
@@ -165,4 +181,5 @@ async fn a_holder_renews_before_anybody_else_gets_the_seat() {
     let (seat, confirmed) = (ticked(&asked).remove(0), asked.after("name=\"overrideRenewals\" value=\""));
     let typed = [("seat", seat.as_str()), ("overrideRenewals", &confirmed), ("method", "cash")];
     WholeForm::of(&asked, "currency").send(&staff, &typed).await.is(303);
+    form.send(&holder, &[("renew-0", "")]).await.has("North, row A, seat 2 is no longer free");
 }
