@@ -35,6 +35,8 @@ use crate::wire::shapes::{EntityId, Problem};
 
 /// Maximum number of pages of an index that one request reads.
 const PAGES_MAX: usize = 120;
+/// The smallest page in a list by production. A page that has more rows than the list needs is read again for its cursor.
+const DATES_PASSED_MIN: usize = 32;
 /// An organiser's list has the shows that began up to this long ago, if they still last.
 const RUNNING_MS_MAX: u64 = 366 * 24 * 60 * 60 * 1_000;
 
@@ -341,8 +343,12 @@ impl<'a> Scan<'a> {
 
     /// Returns at most `limit` matching shows of the next page of an index.
     fn page(&mut self, state: &Ledger, source: &Source, after: Option<&Cursor>, limit: usize) -> Rows<StockedShow> {
-        let is_filtered = self.wanted.is_filtered() || self.productions.is_some();
-        let page = self.rows(state, source, after, if is_filtered { PAGE_ROWS_MAX } else { limit })?;
+        let read = match self.productions {
+            Some(_) => limit.max(DATES_PASSED_MIN),
+            None if self.wanted.is_filtered() => PAGE_ROWS_MAX,
+            None => limit,
+        };
+        let page = self.rows(state, source, after, read)?;
         let (mut rows, count) = (Vec::new(), page.rows.len());
         for (at, (id, show)) in page.rows.into_iter().enumerate() {
             let is_coming = show.organiser.is_some() && show.is_listed() && self.now_ms < show.lasts_until_ms();
