@@ -52,7 +52,7 @@ pub struct PartQuery {
     /// buyer.
     part: Option<String>,
     /// Words, instead of `q` and `part`. Each must begin a word of a name in the order, of its external id, of a loose
-    /// ticket's title or event, or of a show for which it is sold, or be at least 3 characters of the buyer's email
+    /// ticket's title or event, or of a show for which it is sold or locked, or be at least 3 characters of the buyer's email
     /// address. They may also be a seat, such as `C12` or `Stalls C 12`.
     words: Option<String>,
 }

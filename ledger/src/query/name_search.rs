@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use super::pages::id_at_end;
 use crate::email;
-use crate::entities::{Order, Personal, Show};
+use crate::entities::{Holding, Order, Personal, Show, StockClass, Ticket};
 use crate::entry::accounts::email_index::{Domain, SUFFIX_BYTES_MIN, search_prefixes, truncated};
 use crate::entry::box_office::buyer_names::{name_words, other_spelling, whole_shop, word_prefix};
-use crate::id::{ID_BYTES, Id, OrderId};
+use crate::id::{ID_BYTES, Id, OrderId, ShowId};
 use crate::limits::{PAGE_SCAN_MAX, STEP_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
@@ -101,7 +101,7 @@ impl Term {
     }
 }
 
-/// Returns the sold orders of the shows in whose name `start` begins a word. `None` if they or the shows are more than
+/// Returns the sold and the live orders of the shows in whose name `start` begins a word. `None` if they or the shows are more than
 /// `max`, or if a loose ticket may have such a word.
 fn orders_of_events<S: Read>(state: &State<S>, start: &[u8], max: usize) -> Result<Option<Vec<Id>>, StoreError> {
     let shows = state.ids_under(Table::ShowsByAnyWord, start, max + 1)?;
@@ -112,13 +112,23 @@ fn orders_of_events<S: Read>(state: &State<S>, start: &[u8], max: usize) -> Resu
     for id in BTreeSet::from_iter(shows) {
         let show: Show = state.row_required(Table::Shows, id.as_bytes())?;
         if searched_words(&show.details.name).iter().any(|word| word.starts_with(start)) {
-            orders.extend(state.ids_under(Table::OrdersByShow, id.as_bytes(), max + 1 - orders.len())?);
+            orders.extend(
+                state.ids_under(Table::OrdersByShow, id.as_bytes(), max + 1 - orders.len())?.into_iter().map(Some),
+            );
+            let locked = keys::show_tickets(ShowId(id), StockClass::Locked);
+            for ticket in state.ids_under(Table::TicketsByShow, &locked, max + 1)? {
+                // An offer stands for no order, but counts towards `max`, so that no ticket is left out.
+                orders.push(match state.row_required::<Ticket>(Table::Tickets, ticket.as_bytes())?.holding {
+                    Holding::Locked { order } => Some(order.0),
+                    _ => None,
+                });
+            }
         }
         if orders.len() > max {
             return Ok(None);
         }
     }
-    Ok(Some(orders))
+    Ok(Some(orders.into_iter().flatten().collect()))
 }
 
 /// The terms of a search, which all have to fit.

@@ -18,7 +18,7 @@ use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 
 /// A search among all orders. A term fits as in a show's search, or begins a word of the order's customer, its external
-/// id, the title or event of a loose ticket, or the name of a show for which it is sold. The whole search may also be one
+/// id, the title or event of a loose ticket, or the name of a show for which it is sold or locked. The whole search may also be one
 /// of its seats.
 pub struct ShopSearch {
     words: OrderSearch,
@@ -52,7 +52,9 @@ pub fn orders_by_words<S: Read>(
                 let ticket = ticket_required(state, line.ticket)?;
                 has_seat |= search.seat.is_sold_to(id, &ticket);
                 let is_loose = ticket.allocation.is_none();
-                names.extend(ticket.details.event_name.filter(|_| is_loose || order.is_sold()));
+                names.extend(
+                    ticket.details.event_name.filter(|_| is_loose || order.is_sold() || order.status.holds_tickets()),
+                );
                 names.extend(is_loose.then_some(ticket.title));
             }
             names.sort_unstable();

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use bytes::Bytes;
 use holdfast_ledger::command::{
-    Command, Import, ImportStock, ImportedOrder, ImportedTicket, Issue, IssueItem, IssueStock,
+    Command, Import, ImportStock, ImportedOrder, ImportedTicket, Issue, IssueItem, IssueStock, StaffOrder,
 };
 use holdfast_ledger::entities::{Door, ImportKey, IssueMethod};
 use holdfast_ledger::limits::STEP_SCAN_MAX;
@@ -160,6 +160,19 @@ fn a_name_with_signs_is_found_as_it_was_entered() {
         let in_shop = query::orders_by_words(&shop.state, &prepared_in_shop(&shop.state, text), None, PAGE_ROWS);
         assert_eq!([in_show, in_shop].map(|page| page.unwrap().rows.len()), [count; 2], "{text}");
     }
+}
+
+#[test]
+fn the_shops_search_finds_sold_and_held_orders_by_their_show() {
+    let mut shop = Shop::with_show(10, 10);
+    for method in [Some(IssueMethod::Cash), None] {
+        let item = IssueItem { stock: IssueStock::Best(Some(shop.standing)), price_name: None, price_seen: None };
+        let order = StaffOrder { show: shop.show, items: vec![item], method, name: "Ada".into(), email: None };
+        shop.sell(Command::IssueOrHold { order: Box::new(order), tagged: Default::default() });
+    }
+    let name = query::show(&shop.state, shop.show).unwrap().expect("the show").details.name;
+    let found = query::orders_by_words(&shop.state, &prepared_in_shop(&shop.state, &name), None, PAGE_ROWS);
+    assert_eq!(found.unwrap().rows.len(), 2);
 }
 
 #[test]
