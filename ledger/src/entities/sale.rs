@@ -1,7 +1,7 @@
 //! The facts from which a seller's statement is made: sales and their refunds. Since version 6 of the cluster.
 //!
 //! A sale keeps the ticket's description as it was sold. Later edits and a second sale of the seat do not change it.
-//! An exchange moves it to the new ticket.
+//! An exchange moves it to the new ticket, and its show follows a loose ticket into another.
 
 use serde::{Deserialize, Serialize};
 

@@ -175,6 +175,7 @@ impl<S: Write> Entry<'_, S> {
         self.follow_remarks(id, before.tagged.remarks(), ticket)?;
         if let Holding::Sold { order } = ticket.holding {
             self.follow_sold_ticket(order, id, ticket)?;
+            self.follow_sale_to_show(order, id, ticket)?;
         }
         self.correct_listing(ticket)?;
         if ticket.show != before.show {

@@ -3,7 +3,7 @@
 //! A refund of ours names its tickets. Money that goes back at the provider does not, and is shared among the order's
 //! sales in proportion. So what all sellers lose is exactly what went back.
 
-use crate::entities::{Order, OrderLine, RefundCause, Sale, SaleRefund, Takings, Ticket};
+use crate::entities::{Booking, Order, OrderLine, RefundCause, Sale, SaleRefund, Takings, Ticket};
 use crate::entry::Entry;
 use crate::entry::bookings::Posting;
 use crate::id::{OrderId, TicketId, UserId};
@@ -12,6 +12,7 @@ use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::takings::Scope;
+use crate::version::Feature;
 
 impl Sale {
     /// Returns the sale of an order's line, with the present description of its ticket.
@@ -113,13 +114,41 @@ impl<S: Write> Entry<'_, S> {
         old: TicketId,
         (new, ticket): (TicketId, &Ticket),
     ) -> Result<Sale, StoreError> {
-        let [from, to] = [old, new].map(|id| keys::sale(ticket.seller, order, id));
-        let was: Sale = self.state.row_required(Table::Sales, &from)?;
+        let was: Sale = self.state.row_required(Table::Sales, &keys::sale(ticket.seller, order, old))?;
         let (title, details, zone) = (ticket.title.clone(), ticket.details.clone(), ticket.timing.zone.clone());
         let sale = Sale { title, details, zone, show: ticket.show, ..was.clone() };
+        self.replace_sale((ticket.seller, order), (old, &was), (new, &sale))?;
+        Ok(was)
+    }
+
+    /// Counts the sale of a loose ticket for the show into which the ticket has moved. Its description stays, for its
+    /// receipt. So does a sale that was resold, whose money is in the later sale. Since version 12 of the cluster.
+    pub fn follow_sale_to_show(&mut self, order: OrderId, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
+        if !self.has(Feature::Listings) {
+            return Ok(());
+        }
+        let sale: Option<Sale> = self.state.row(Table::Sales, &keys::sale(ticket.seller, order, id))?;
+        let Some(was) = sale.filter(|sale| sale.show != ticket.show) else { return Ok(()) };
+        let is_of_resale = |booking: &Booking| {
+            booking.kind.cause() == Some(RefundCause::Resale) && booking.lines.iter().any(|line| line.ticket == id)
+        };
+        if self.state.bookings_of(order)?.iter().any(is_of_resale) {
+            return Ok(());
+        }
+        self.replace_sale((ticket.seller, order), (id, &was), (id, &Sale { show: ticket.show, ..was.clone() }))
+    }
+
+    /// Replaces a sale by another with the same amounts, which takes over its refunds and its part of the takings.
+    fn replace_sale(
+        &mut self,
+        (seller, order): (UserId, OrderId),
+        (old, was): (TicketId, &Sale),
+        (new, sale): (TicketId, &Sale),
+    ) -> Result<(), StoreError> {
+        let [from, to] = [old, new].map(|id| keys::sale(seller, order, id));
         self.state.remove(Table::Sales, &from)?;
-        self.state.insert(Table::Sales, &to, &sale)?;
-        let (mut parts, mut sum_minor) = (vec![(Takings::of_sale(&sale), sale.sold_ms)], 0);
+        self.state.insert(Table::Sales, &to, sale)?;
+        let (mut parts, mut sum_minor) = (vec![(Takings::of_sale(sale), sale.sold_ms)], 0);
         for number in 0..sale.refunds {
             let refund: SaleRefund = self.state.row_required(Table::SaleRefunds, &keys::sale_refund(&from, number))?;
             self.state.remove(Table::SaleRefunds, &keys::sale_refund(&from, number))?;
@@ -129,12 +158,12 @@ impl<S: Write> Entry<'_, S> {
             parts.push((Takings::of_refund(&refund, is_whole), refund.refunded_ms));
         }
         for (part, time_ms) in parts {
-            self.count_takings(ticket.seller, &sale, part, time_ms)?;
-            for scope in Scope::all_of(ticket.seller, &was) {
+            self.count_takings(seller, sale, part, time_ms)?;
+            for scope in Scope::all_of(seller, was) {
                 self.cached.takings.change(self.state, scope.key(time_ms, was.currency), None)?.subtract(&part);
             }
         }
-        Ok(was)
+        Ok(())
     }
 
     fn count_takings(&mut self, seller: UserId, sale: &Sale, more: Takings, time_ms: u64) -> Result<(), StoreError> {

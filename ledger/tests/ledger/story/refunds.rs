@@ -10,7 +10,7 @@
 //! | `payments: report p1 "re_1 500 pending\|done\|failed" [disputed=500] [version=N]` | refunds at the provider |
 //! | `payments: report_lost pi_1 "re_1 500 done" [found=2000] [order=o1] [dispute=lost] [rejected=CODE]` | those of a lost charge |
 //! | `paid_by_hand o1 f1`, `withdraw_claim o1 f1 reason=…`, `resume_sale s1` | an operator's decisions |
-//! | `account o1`, `owed`, `lost pi_1`, `refunds o1`, `refund_sums s1`, `takings ann`, `requests ann` | prints the state |
+//! | `account o1`, `owed`, `lost pi_1`, `refunds o1`, `refund_sums s1`, `takings ann [in=s1]`, `requests ann` | prints the state |
 
 use holdfast_ledger::command::{
     Claims, Command, LostChargeReport, RefundPart, RefundResult, ReportedRefund, ReportedState,
@@ -214,7 +214,11 @@ impl<S: Write> Story<S> {
                 .collect()
             }
             "takings" => {
-                let rows = query::takings_of_seller(state, UserId(id))?.into_iter().map(|row| row.takings);
+                let rows = match arguments.take_key("in") {
+                    Some(show) => query::takings_of_show(state, UserId(id), ShowId(names.id(show)?))?,
+                    None => query::takings_of_seller(state, UserId(id))?,
+                };
+                let rows = rows.into_iter().map(|row| row.takings);
                 rows.map(|it| format!("{} sold for {}, {} earned", it.sales, it.sold_minor, it.earned_minor()))
                     .collect()
             }
