@@ -283,6 +283,7 @@ calendar-saturday = Sa
 calendar-sunday = So
 calendar-earlier-month = Früherer Monat
 calendar-later-month = Späterer Monat
+calendar-choose-another-day = Dieser Tag ist nicht mehr im Verkauf. Wählen Sie einen anderen Tag.
 calendar-full = Voll
 calendar-closed = Kein Einlass
 calendar-times-on-day = Uhrzeiten am { $day }

@@ -280,6 +280,7 @@ calendar-saturday = Sat
 calendar-sunday = Sun
 calendar-earlier-month = Earlier month
 calendar-later-month = Later month
+calendar-choose-another-day = This day is no longer on sale. Choose another day.
 calendar-full = Full
 calendar-closed = Closed
 calendar-times-on-day = Times on { $day }

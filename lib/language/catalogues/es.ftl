@@ -291,6 +291,7 @@ calendar-saturday = sáb
 calendar-sunday = dom
 calendar-earlier-month = Mes anterior
 calendar-later-month = Mes siguiente
+calendar-choose-another-day = Este día ya no está a la venta. Elige otro día.
 calendar-full = Lleno
 calendar-closed = Cerrado
 calendar-times-on-day = Horas del { $day }

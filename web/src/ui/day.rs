@@ -3,7 +3,7 @@
 use holdfast_intake::moment::Zone;
 use holdfast_language::{DateStyle, Locale};
 
-const DAY_MS: u64 = 24 * 3_600_000;
+pub const DAY_MS: u64 = 24 * 3_600_000;
 
 /// Counts from 1 January 1970.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

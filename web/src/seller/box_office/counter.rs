@@ -38,15 +38,20 @@ struct Sale {
     order: Order,
     /// It has tickets that are unused, and for today.
     can_admit: bool,
+    /// Some of those are for an earlier or a later time of entry.
+    is_other_time: bool,
 }
 
 impl Sale {
     async fn read(visit: &Visit, show: &Show, id: &str) -> Result<Sale, PageError> {
         let order = visit.api.get(format!("/api{}/orders/{}", show.path(), encoded(id))).json().await?;
         let tickets = unused(visit, &show.id.to_string(), id).await.unwrap_or_default();
+        let mut entries = tickets.iter().filter_map(|ticket| ticket.seat.admits.entry.as_ref());
+        let is_other_time = entries.any(|entry| !entry.admits(visit.now_ms()));
         let day_ms = if tickets.is_empty() { None } else { Group { tickets }.day_ms() };
         Ok(Sale {
             order,
+            is_other_time,
             can_admit: day_ms.is_some_and(|(from_ms, until_ms)| (from_ms..until_ms).contains(&visit.now_ms())),
         })
     }
@@ -301,7 +306,7 @@ async fn scan_all(visit: &Visit, show: &str, form: &Form) -> Result<(), PageErro
         let body = json!({
             "scanId": format!("{}-{}", form.get("key"), ticket.ticket_id),
             "ticketId": ticket.ticket_id, "orderId": ticket.order_id, "issue": ticket.issue,
-            // Staff who let their own customer in have decided about the time.
+            // The button has said that the ticket is for another time.
             "anyDay": ticket.seat.admits.entry.is_some(),
         });
         if !visit.api.post(path.clone(), body).uncounted().json::<Scan>().await?.admitted {

@@ -17,6 +17,7 @@ use crate::seller::selling::date_list::DateList;
 use crate::shop::shows::map::SeatMap;
 use crate::shop::shows::month::selling_from_ms;
 use crate::shop::shows::staff_seats::{self, StaffSeats};
+use crate::shop::shows::times::in_order;
 use crate::shop::shows::view::View;
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -24,6 +25,7 @@ use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Category, Line, Order, Show};
 use crate::ui::visit::{Visit, go};
+use crate::ui::when::MomentExt;
 
 /// The other dates of one page.
 const DATES: usize = 20;
@@ -72,7 +74,8 @@ impl ExchangePage {
             date.id != show.id && date.production_id == show.production_id && !date.is_draft() && !date.is_cancelled()
         };
         let mut list = DateList::read(visit, &show, (from_ms, None), DATES).await?;
-        list.dates.retain(is_other);
+        let is_coming = |date: &Show| date.last_entry_ends_at.unwrap_or(date.starts_at).ms() >= Some(visit.now_ms());
+        list.dates.retain(|date| is_other(date) && is_coming(date));
         let other = if to.is_empty() { None } else { read_show(visit, &to).await.ok().filter(is_other) };
         let target = other.unwrap_or_else(|| show.clone());
         let map = match view {
@@ -123,10 +126,10 @@ impl ExchangePage {
         }
     }
 
-    /// Returns the categories of the new date, with its open times in their order.
+    /// Returns the categories of the new date, without times that are closed or over.
     fn categories(&self) -> Vec<&Category> {
-        let mut categories = Vec::from_iter(self.target.categories().iter().filter(|it| !it.is_closed()));
-        categories.sort_by_key(|it| it.entry.as_ref().map_or(u32::MAX, |entry| entry.after));
+        let mut categories = in_order(&self.target);
+        categories.retain(|it| it.entry.is_none() || !it.has_ended());
         categories
     }
 

@@ -284,13 +284,17 @@ async fn settled(
 }
 
 /// `POST /sell/shows/{id}/publish`: publishes the show, and the dates in the field `also`. It stops at the page of a
-/// date that cannot be published.
+/// date that cannot be published. A show that is over does not keep the others from sale.
 pub async fn publish(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    if is_over(&visit, &own(&visit, &id).await?) {
+    let show = own(&visit, &id).await?;
+    // Days with timed entry show the picture of the first, which buyers cannot see in a draft.
+    let is_published = !is_over(&visit, &show) || show.is_timed() && !form.get("also").is_empty();
+    let dates: Vec<&str> =
+        is_published.then_some(id.as_str()).into_iter().chain(form.get("also").split_whitespace()).collect();
+    let Some(&first) = dates.first() else {
         let alert = "This date is in the past. Change its start, or enter its end if it is under way.";
         return with_alert(&visit, &id, StatusCode::CONFLICT, alert.into()).await;
-    }
-    let dates: Vec<&str> = [id.as_str()].into_iter().chain(form.get("also").split_whitespace()).collect();
+    };
     if let Err(error) = super::seller_name::ensure(&visit, &dates, form.get("organiserName")).await {
         return settled(&visit, &id, Err(error), "").await;
     }
@@ -300,7 +304,7 @@ pub async fn publish(visit: Visit, Path(id): Path<String>, form: Form) -> Result
             return settled(&visit, date, result, "published").await;
         }
     }
-    Ok(back(&id, "published"))
+    Ok(back(first, "published"))
 }
 
 /// `POST /sell/shows/{id}/delete`: deletes the drafts in the field `also`, and then this one.

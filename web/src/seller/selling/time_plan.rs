@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::category::{price_in, quantity_in};
 use super::price_rows::{named_prices, zone_of};
 use crate::client::error::PageError;
-use crate::ui::day::minute_of_day;
+use crate::ui::day::{Day, minute_of_day};
 use crate::ui::form::{Form, FormState};
 use crate::ui::views::Show;
 use crate::ui::when::MomentExt;
@@ -77,7 +77,11 @@ pub fn new_slots(form: &Form, show: &Show) -> Result<Vec<(String, Value)>, PageE
     }
     let slots = show.slots();
     let taken: Vec<u32> = slots.iter().filter_map(|slot| Some(start + slot.entry.as_ref()?.after)).collect();
-    let new: Vec<u32> = (first..=last).step_by(interval as usize).filter(|minute| !taken.contains(minute)).collect();
+    let zone = zone_of(show);
+    let day = Day::of(show.starts_at.ms().unwrap_or_default(), &zone);
+    // The clocks skip an hour on one day of the year.
+    let is_new = |minute: &u32| !taken.contains(minute) && minute_of_day(day.at(*minute, &zone), &zone) == *minute;
+    let new: Vec<u32> = (first..=last).step_by(interval as usize).filter(is_new).collect();
     if new.len() + show.categories().len() > CATEGORIES_PER_SHOW_MAX {
         return invalid(INTERVAL, format!("A day has at most {CATEGORIES_PER_SHOW_MAX} times and other categories"));
     }

@@ -6,7 +6,7 @@ use http::Uri;
 
 use crate::client::api::{parameter, query};
 use crate::client::error::PageError;
-use crate::ui::day::Day;
+use crate::ui::day::{DAY_MS, Day};
 use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
@@ -50,10 +50,11 @@ pub struct Month {
     pub rest: Option<String>,
 }
 
-/// Returns the earliest start of a date that still sells, if it sells for as long after its start as this show.
+/// Returns the earliest start of a date that may still sell. Times of entry end within a day of the start, and other
+/// dates sell for as long after it as this show.
 pub fn selling_from_ms(show: &Show, now_ms: u64) -> u64 {
-    let end = show.sale_ends_at.or(show.last_entry_ends_at);
-    now_ms.saturating_sub(end.and_then(|end| end.ms()?.checked_sub(show.starts_at.ms()?)).unwrap_or_default())
+    let own_ms = show.sale_ends_at.and_then(|end| end.ms()?.checked_sub(show.starts_at.ms()?)).unwrap_or_default();
+    now_ms.saturating_sub(if show.is_timed() { own_ms.max(DAY_MS) } else { own_ms })
 }
 
 /// Returns whether buyers see a date among the coming ones.

@@ -79,7 +79,15 @@ impl Offer {
     }
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[SeatOffer]) -> Offer {
-        let kinds = Kind::of(show, category);
+        let mut kinds = Kind::of(show, category);
+        let largest = if category.has_ended() { 0 } else { category.largest_group as usize };
+        for kind in kinds.iter_mut().filter(|kind| kind.note.is_empty()) {
+            if (1..kind.size).contains(&largest) {
+                kind.note = t!("event-only-count-left", count = largest);
+            } else if kind.name.is_empty() && category.entry.is_some() && !category.prices.is_empty() {
+                kind.note = t!("standard").into();
+            }
+        }
         let shortage = shortage(category, if category.is_add_on() { 1 } else { wanted });
         let best = best.iter().find(|best| best.category_id == category.id);
         let place = best.map(|best| best.label(if best.section == category.name { "" } else { &best.section }));
@@ -103,7 +111,7 @@ impl Offer {
             kinds,
             standard_field: standard_field(category),
             sells_standard: category.sells_standard(),
-            largest: if category.has_ended() { 0 } else { category.largest_group as usize },
+            largest,
             can_wait: category.sells_standard()
                 && !category.has_ended()
                 && (category.largest_group as usize) < category.buyer_limit.and(add_on_max).unwrap_or(party_max(show))

@@ -30,7 +30,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{self, AmountExt};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Order, Show, Waiting, discount_json};
+use crate::ui::views::{Closed, Order, Show, Waiting, discount_json};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]
@@ -84,6 +84,11 @@ impl OrganisedPage {
         let is_single = lines.count() == 1 && kind.is_for_all && self.is_chosen(offer) && is_new;
         let default = if is_single { self.wanted } else { 0 };
         self.form_state.value(&kind.field).parse().unwrap_or(default).min(self.most(offer, kind))
+    }
+
+    /// Returns whether this day's times are over, and the calendar has other days.
+    fn leads_to_other_days(&self) -> bool {
+        self.month.is_some() && self.show.closed == Some(Closed::Ended)
     }
 
     fn includes_tax(&self) -> bool {

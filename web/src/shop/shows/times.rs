@@ -15,6 +15,11 @@ pub fn name_of(category: &Category) -> String {
     entry.map_or_else(|| category.name.to_string(), |entry| entry.from.clone())
 }
 
+/// Returns a show's categories, with its slots first and in the order of their times.
+pub fn in_order(show: &Show) -> Vec<&Category> {
+    show.slots().into_iter().chain(show.categories().iter().filter(|category| category.entry.is_none())).collect()
+}
+
 pub struct Time {
     /// Empty for a closed time.
     pub path: String,

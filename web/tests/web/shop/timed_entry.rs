@@ -1,7 +1,10 @@
 //! The pages of a museum: times of entry, dates by weekdays, the calendar, and family tickets.
 
+use std::time::Duration;
+
 use holdfast_testkit::client::Client;
-use holdfast_testkit::shows::each;
+use holdfast_testkit::clock;
+use holdfast_testkit::shows::{Show, each};
 use serde_json::{Value, json};
 
 use crate::browser::{Browser, Page};
@@ -107,18 +110,21 @@ async fn five_forms_put_six_months_on_sale_and_plans_change() {
     let order = visitor.submit(&page, &format!("{winter}/best"), &[(&family, "1")]).await.is(303).location;
     visitor.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
 
-    // A price changes at all times of all dates.
+    // A price changes at all times of all dates, also at one that only the last day has.
+    let last = format!("/sell{}/times", museum.day("2031-07-06").await.0);
     let office = &museum.office;
+    let evening = [("firstEntry", "19:00"), ("lastEntry", "19:00")];
+    office.open(&last, "firstEntry").await.send(office, &evening).await.is(303);
     let times = office.get(&format!("/sell{}/times", museum.first)).await.is(200);
     let form = office.open(&times.after("class=\"button plain small\" href=\""), "allTimes").await;
     assert_eq!([form.value("allTimes"), form.value("price1")], ["yes", "30.00"]);
     for _ in 0..2 {
-        form.send(office, &[("price", "14"), ("price1", "32"), ("allDates", "yes")]).await.is(303);
+        form.send(office, &[("price", "14.00"), ("price1", "32.00"), ("allDates", "yes")]).await.is(303);
     }
-    for day in ["2031-01-07", "2031-07-06"] {
+    for (day, count) in [("2031-01-07", 14), ("2031-07-06", 15)] {
         let (_, slots) = museum.day(day).await;
         let prices = slots.as_array().unwrap().iter().map(|it| json!([it["price"], it["prices"][1]["setPrice"]]));
-        assert_eq!(Vec::from_iter(prices), vec![json!([14, 32]); 14]);
+        assert_eq!(Vec::from_iter(prices), vec![json!([14, 32]); count]);
     }
 
     // One morning closes, and its visitors move to the next day.
@@ -164,7 +170,7 @@ async fn a_visitor_chooses_a_time_and_then_sets_and_sees_what_is_full() {
     let [sets, singles] = ["Family", ""].map(|price| format!("count:{late}:{price}"));
     let typed = [(sets.as_str(), "1"), (&singles, "1"), ("method", "cash")];
     let issued = museum.office.submit(&format!("{counter}?time={late}"), &format!("{counter}/issue"), &typed).await;
-    museum.office.get(&issued.is(303).location).await.has("Issued: 5 tickets · €42.00").has(&singles);
+    museum.office.get(&issued.is(303).location).await.has("Issued: 5 tickets · €42.00").has("Sold out");
     Browser::new().get(&format!("{day}/dates")).await.has("<b>7</b><small>Full</small>").has("<b>8</b></a>");
 }
 
@@ -196,4 +202,40 @@ async fn slips_in_times_and_dates_are_rejected_or_undone() {
     let ticked = [("draft", id(&dates[1])), ("draft", id(&dates[3]))];
     assert_eq!(museum.office.submit(&list, &format!("{list}/delete"), &ticked).await.is(303).location, list);
     assert_eq!(Vec::from_iter(museum.dates().await.iter().map(id)), [id(&dates[0]), id(&dates[2])]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn days_and_times_that_are_over_give_way_to_the_others() {
+    let (office, organiser) = Browser::with_client().await;
+    let (mut days, mut production) = (Vec::new(), Value::Null);
+    // It is noon. Today has a time at 14:00, and the other days end at 10:30.
+    for (day, times) in [(6, &[0][..]), (7, &[0, 240]), (8, &[0])] {
+        let start = format!("2026-12-0{day}T10:00");
+        let details = json!({"timeZone": "UTC", "startsAt": start, "productionId": production, "organiserName": "Us"});
+        let mut show = Show::draft(&organiser, details).await;
+        production = show.send("GET", "", Value::Null).await.body["productionId"].clone();
+        let mut slots = Vec::new();
+        for after in times {
+            let entry = json!({"after": after, "minutes": 30});
+            slots.push(
+                show.category(json!({"name": format!("At {after}"), "price": 0, "capacity": 5, "entry": entry})).await,
+            );
+        }
+        days.push((show, slots));
+    }
+    let [yesterday, today, tomorrow] = [0, 1, 2].map(|at| format!("/shows/{}", days[at].0.id));
+    let review = office.get(&format!("/sell{yesterday}?step=review")).await.has("Publish the coming dates");
+    let others = review.after("name=\"also\" value=\"");
+    office.answer(review, &format!("/sell{yesterday}/publish"), &[("also", &others)]).await.is(303);
+    Browser::new().get(&tomorrow).await.is(200).has(&format!("href=\"{today}#times\""));
+
+    let issued = json!({"quantity": 1, "categoryId": days[2].1[0], "method": "complimentary"});
+    let order = days[2].0.send("POST", "/issue", issued).await.is(201).id();
+    let exchange = format!("/sell{tomorrow}/orders/{order}/exchange");
+    let to = format!("{exchange}?to={}", days[1].0.id);
+    office.get(&exchange).await.is(200).has(&to);
+    office.get(&to).await.is(200).has("At 240").has_not("At 0");
+
+    clock::advance(Duration::from_secs(3 * 3_600)).await;
+    Browser::new().get(&today).await.is(200).has("Choose another day").has(&format!("href=\"{tomorrow}#times\""));
 }
