@@ -26,6 +26,8 @@ const CAMERA = "gate-camera";
 const OF_VALID_CODES = ["admitted", "other_day", "other_time"];
 /** Rejections that say nothing about the ticket that they name. */
 const OF_THE_SCAN = ["undone", "unknown_key"];
+/** The number of a season's card. */
+const CARD = /^\s*[0-9a-f]{32}\s*$/i;
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -72,6 +74,11 @@ function sync() {
   return syncing;
 }
 
+/** @returns {Screen} */
+function notListed() {
+  return { tone: "bad", heading: t("door-not-on-the-list"), explanation: t("door-another-event-no-longer") };
+}
+
 /**
  * Decides by the list, and queues an admission.
  * @param {Code} code Its signature is checked.
@@ -84,10 +91,7 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
   if (known?.cancelled) return { admitted: false, reason: "cancelled" };
   const reason = voidReason({ ticketId, orderId, issue });
   if (reason) return { admitted: false, reason, ticket: ticket?.orderId === orderId ? ticket : undefined };
-  if (!known || ticket?.orderId !== orderId || ticket.issue < issue) {
-    const explanation = t("door-another-event-no-longer");
-    return { tone: "bad", heading: t("door-not-on-the-list"), explanation };
-  }
+  if (!known || ticket?.orderId !== orderId || ticket.issue < issue) return notListed();
   if (ticket.issue > issue) return { admitted: false, reason: "transferred", ticket };
   if (isUsed(ticket)) return { admitted: false, reason: "admitted", ticket };
   const isAmongDays = !ticket.days?.length || ticket.days.includes(dayNumber(nowMs()));
@@ -100,14 +104,15 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
 }
 
 /**
- * Returns the ticket of the list that was imported with this barcode.
+ * Returns the ticket of the list that has this imported barcode, or this season's card.
  * @param {string} text
  * @returns {Promise<Code | undefined>}
  */
 async function importedTicket(text) {
   if (!list.loadedMs) return;
-  const hash = await barcodeHash(door()?.showId ?? "", text);
-  return [...list.tickets.values()].find((ticket) => ticket.barcodeHash === hash);
+  const texts = CARD.test(text) ? [text, text.toUpperCase()] : [text];
+  const hashes = await Promise.all(texts.map((each) => barcodeHash(door()?.showId ?? "", each)));
+  return [...list.tickets.values()].find((ticket) => hashes.includes(ticket.barcodeHash ?? ""));
 }
 
 /**
@@ -142,6 +147,7 @@ async function decide(shown, scanId, anyDay) {
   const known = door();
   if (connection.isRevoked) return { tone: "bad", heading: linkEnd(), explanation: t("door-ask-organiser-new-one") };
   if (!known || !list.loadedMs) return { heading: t("no-response"), explanation: t("door-scan-ticket-again-will") };
+  if (!code && "code" in shown && CARD.test(shown.code)) return notListed();
   if (!code) return { admitted: false, reason: "malformed" };
   if (await code.isSigned(known)) return admitOffline(code, scanId, anyDay);
   // The key of a sold ticket's code is newer than the list, or a restore has lost it.

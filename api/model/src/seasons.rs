@@ -207,12 +207,15 @@ pub struct RenewalSeatView {
     /// The same seat on the new season's first coming date.
     #[schema(value_type = Option<EntityId>)]
     pub ticket_id: Option<TicketId>,
-    /// Its category there. Absent if the new season does not sell the seat.
+    /// Its category there. Both are absent if the new season does not sell the seat, or it is `taken`.
     #[schema(value_type = Option<EntityId>)]
     pub category_id: Option<CategoryId>,
     /// The live or paid order that renews it.
     #[schema(value_type = Option<EntityId>)]
     pub renewed_by: Option<OrderId>,
+    /// `true`: it cannot be renewed, because somebody else has it on a coming date.
+    #[serde(default)]
+    pub taken: bool,
 }
 
 /// A seat with the buyer who has paid for it.
@@ -236,6 +239,9 @@ pub struct HolderView {
     /// With `of=renewals`: the live or paid order that renews it.
     #[schema(value_type = Option<EntityId>)]
     pub renewed_by: Option<OrderId>,
+    /// `true`: it cannot be renewed, because somebody else has it on a coming date.
+    #[serde(default)]
+    pub taken: bool,
 }
 
 /// The season to whose holders a message goes.

@@ -173,7 +173,8 @@ async fn a_card_opens_its_gates_until_it_is_replaced() {
     let old = cards(&holder).await;
     assert!(old[0] != old[1] && old[..2] == old[2..4] && old[..2] == old[4..], "{old:?}");
     let gate = Gate::of(&season.club, &season.games[0].id, "North").await;
-    assert_eq!(gate.verdict(&old[0], "1").await, "in");
+    let typed = json!({"code": old[0]["code"].as_str().unwrap().to_lowercase()});
+    assert_eq!(gate.verdict(&typed, "1").await, "in");
     assert_ne!(gate.verdict(&old[0], "2").await, "in");
 
     let path = format!("/api/orders/{order}/cards");
@@ -205,7 +206,10 @@ async fn staff_refund_the_coming_dates_of_one_seat() {
     let lines = Vec::from_iter(printed.lines.iter().map(|line| format!("{}: {}", line.title, line.gross)));
     assert_eq!(lines, ["League, Main, Adult: $100.00"; 2]);
 
-    season.games[1].send("POST", "/move", json!({"startsAt": "2099-01-09T15:00:00Z"})).await.is(202);
+    let later = json!({"startsAt": "2099-01-09T15:00:00Z"});
+    let preview = season.games[1].send("POST", "/move?dryRun=true", later.clone()).await.is(200).body;
+    assert_eq!(json!([preview["tickets"], preview["amounts"]]), json!([2, []]));
+    season.games[1].send("POST", "/move", later).await.is(202);
     let read = club.get(&format!("/api/orders/{order}")).await.is(200).body;
     assert!(each(&read["tickets"], "refundableUntil").iter().all(|until| until.is_null()), "{read}");
     let seat = &read["season"]["seats"][1];
@@ -246,6 +250,12 @@ async fn holders_renew_before_others_buy() {
     assert_eq!((kept.code(), &kept.body["seats"]), ("seat_renewable", &json!(["North, row A, seat 2"])));
     sale["overrideRenewals"] = kept.body["ticketIds"].clone();
     next.games[1].send("POST", "/issue", sale).await.is(201);
+    for seats in [
+        holder.get(&renewals).await.body[0]["seats"].take(),
+        all_pages(&club, &next.path("/holders?of=renewals")).await,
+    ] {
+        assert_eq!(each(&seats, "taken"), [false, true]);
+    }
 
     let mut list = json!({"text": "order,barcode,name,section,row,seat\n17,0012345,Ada King,North,A,2\n"});
     list["overrideRenewals"] =

@@ -14,10 +14,10 @@ pub type SeatLabels = [String; 3];
 pub struct Card(Secret<[u8; 16]>);
 
 impl Card {
-    /// Reads a scanned text.
+    /// Reads a scanned or typed text.
     pub fn parse(text: &str) -> Option<Card> {
         let card = Card(Secret(u128::from_str_radix(text, 16).ok()?.to_be_bytes()));
-        (card.text() == text).then_some(card)
+        card.text().eq_ignore_ascii_case(text).then_some(card)
     }
 
     /// Returns the text of its barcode: 32 hex digits, in capitals.

@@ -1,7 +1,9 @@
 //! Queries about seasons, their holders and their cards. Empty below version 12 of the cluster.
 
 use super::pages::{Cursor, List, Page, id_at_end, page, step};
-use crate::entities::{Card, Holders, Order, Season, SeasonJob, SeasonPrice, Show, ShowStatus, coming_dates};
+use crate::entities::{
+    Card, Holders, Holding, Order, Season, SeasonJob, SeasonPrice, Show, ShowStatus, Ticket, coming_dates,
+};
 pub use crate::entry::seasons::renewals::HeldSeat;
 use crate::entry::seasons::renewals::table_of;
 use crate::entry::seasons::rows::{price_key, seat_digest};
@@ -89,6 +91,24 @@ pub fn season_holders<S: Read>(
     })
 }
 
+/// Returns whether a seat that is not renewed cannot be, because somebody has it on a coming date.
+pub fn is_taken_from_holder<S: Read>(
+    state: &State<S>,
+    dates: &SeasonDates,
+    seat: &HeldSeat,
+) -> Result<bool, StoreError> {
+    let Some(digest) = seat.labels.as_ref().filter(|_| seat.renewed_by.is_none()).map(seat_digest) else {
+        return Ok(false);
+    };
+    for (id, show) in dates.coming_shows() {
+        let Some(ticket) = state.tickets_in_plan(id, show, &digest)?.first().copied() else { continue };
+        if state.row_required::<Ticket>(Table::Tickets, ticket.as_bytes())?.holding != Holding::Free {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// A season in which an order can be renewed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Renewal {
@@ -97,6 +117,8 @@ pub struct Renewal {
     pub until_ms: u64,
     /// Each with its ticket and its category on the first coming date, as far as the season has those.
     pub seats: Vec<(HeldSeat, Option<TicketId>, Option<CategoryId>)>,
+    /// The positions of those that [are taken](is_taken_from_holder).
+    pub taken: Vec<u32>,
 }
 
 /// Returns the seasons that are on sale, and in which an order can be renewed at `now_ms`.
@@ -114,8 +136,12 @@ pub fn renewals<S: Read>(
             let dates = season(state, SeasonId(later), now_ms)?;
             let Some(dates) = dates.filter(|it| !it.coming.is_empty() && !it.has_draft()) else { continue };
             let held = state.held_seats(dates.id, holders, (id, order))?;
+            let mut taken = Vec::new();
+            for seat in &held {
+                taken.extend(is_taken_from_holder(state, &dates, seat)?.then_some(seat.position));
+            }
             let seats = held.into_iter().map(|seat| placed(state, &dates, seat)).collect::<Result<Vec<_>, _>>()?;
-            let renewal = Renewal { season: dates.id, name: row.name, until_ms: renews.until_ms, seats };
+            let renewal = Renewal { season: dates.id, name: row.name, until_ms: renews.until_ms, seats, taken };
             found.extend(Some(renewal).filter(|it| !it.seats.is_empty()));
         }
     }

@@ -1005,7 +1005,7 @@ season-tickets-are-yours =
     }
 season-card-number = Karte { $number }
 season-lost-card = Karte verloren?
-season-old-card-stops = Sie erhalten für diesen Platz eine neue Karte, hier und per E-Mail. Die bisherige gilt dann nicht mehr.
+season-old-card-stops = Sie erhalten für diesen Platz eine neue Karte, hier und per E-Mail. Die bisherige gilt dann nicht mehr. Das gilt auch für die Codes einzelner Termine und für noch nicht angenommene Übertragungen dieses Platzes.
 season-new-card = Neue Karte
 season-card-is-replaced = Der Platz hat eine neue Karte. Die bisherige gilt nicht mehr.
 season-open-date-to-pass-on = Wenn Sie nicht kommen können, öffnen Sie den Termin, um sein Ticket weiterzugeben. Ihre Karte gilt weiter für alle anderen Termine.
@@ -1299,7 +1299,7 @@ door-a-ticket-counts-once = Ein Ticket gilt einmal.
 door-counts-once-a-day = Dieses Ticket gilt einmal pro Tag.
 door-money-ticket-went-back = Dieses Ticket wurde erstattet.
 transferred = Übertragen
-door-code-replaced-by-transfer = Dieser Code wurde durch eine Übertragung oder eine korrigierte E-Mail-Adresse ersetzt. Der Inhaber hat einen neueren.
+door-code-replaced-by-transfer = Dieser Code wurde durch eine Übertragung, eine neue Karte oder eine korrigierte E-Mail-Adresse ersetzt. Der Inhaber hat einen neueren.
 door-listed-for-resale = Im Weiterverkauf
 door-code-valid-again-if = Der Code gilt wieder, wenn der Inhaber das Angebot zurückzieht.
 exchanged = Umgetauscht

@@ -998,7 +998,7 @@ season-tickets-are-yours =
     }
 season-card-number = Card { $number }
 season-lost-card = Lost this card?
-season-old-card-stops = You get a new card for this seat, here and by email. The earlier one no longer works.
+season-old-card-stops = You get a new card for this seat, here and by email. The earlier one no longer works. Nor do the seat’s codes for single dates, and transfers that nobody has accepted yet.
 season-new-card = New card
 season-card-is-replaced = The seat has a new card. The earlier one no longer works.
 season-open-date-to-pass-on = If you cannot come, open the date to pass its ticket on. Your card stays valid for all other dates.
@@ -1292,7 +1292,7 @@ door-a-ticket-counts-once = A ticket counts once.
 door-counts-once-a-day = This ticket counts once a day.
 door-money-ticket-went-back = The money for this ticket went back.
 transferred = Transferred
-door-code-replaced-by-transfer = This code was replaced, by a transfer or a corrected email address. The holder has a newer one.
+door-code-replaced-by-transfer = This code was replaced, by a transfer, a new card or a corrected email address. The holder has a newer one.
 door-listed-for-resale = Listed for resale
 door-code-valid-again-if = The code is valid again if its holder withdraws the listing.
 exchanged = Exchanged

@@ -1009,7 +1009,7 @@ season-tickets-are-yours =
     }
 season-card-number = Tarjeta { $number }
 season-lost-card = ¿Has perdido esta tarjeta?
-season-old-card-stops = Recibes una tarjeta nueva para esta plaza, aquí y por correo. La anterior deja de funcionar.
+season-old-card-stops = Recibes una tarjeta nueva para esta plaza, aquí y por correo. La anterior deja de funcionar. Tampoco valen los códigos de fechas sueltas de esta plaza ni las cesiones aún sin aceptar.
 season-new-card = Nueva tarjeta
 season-card-is-replaced = La plaza tiene una tarjeta nueva. La anterior ya no funciona.
 season-open-date-to-pass-on = Si no puedes asistir, abre la fecha para ceder su entrada. Tu tarjeta sigue valiendo para las demás fechas.
@@ -1303,7 +1303,7 @@ door-a-ticket-counts-once = Una entrada vale una sola vez.
 door-counts-once-a-day = Esta entrada vale una vez al día.
 door-money-ticket-went-back = Se devolvió el dinero de esta entrada.
 transferred = Transferida
-door-code-replaced-by-transfer = Este código se sustituyó por una cesión o un correo corregido. El titular tiene uno más reciente.
+door-code-replaced-by-transfer = Este código se sustituyó por una cesión, una tarjeta nueva o un correo corregido. El titular tiene uno más reciente.
 door-listed-for-resale = En reventa
 door-code-valid-again-if = El código volverá a valer si su titular retira la oferta.
 exchanged = Cambiada

@@ -25,6 +25,8 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, path_id, request};
 use crate::wire::shapes::IdempotencyParam;
 
+/// A step may read each seat of its orders on every date.
+const STEP_ORDERS_MAX: usize = 10;
 const GROUPS: &str = "Must be holders or renewals";
 
 /// Returns whether a word names those who may renew, rather than the season's own holders.
@@ -55,16 +57,20 @@ pub async fn holders(
 ) -> Result<Response, ApiError> {
     let (id, of) = (path_id(&id, "id")?, query.of.as_deref().map_or(Some(false), names_renewals));
     let of_renewals = of.ok_or_else(|| ApiError::bad_field("of", "invalid", GROUPS))?;
-    let renews = permitted(&app, &caller, id, Permission::FindOrders).await?.season.renews;
-    let group = if of_renewals { renews.map(|renews| renews.holders) } else { Some(Holders::OfSeason(id)) };
-    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+    let dates = permitted(&app, &caller, id, Permission::FindOrders).await?;
+    let group =
+        if of_renewals { dates.season.renews.map(|renews| renews.holders) } else { Some(Holders::OfSeason(id)) };
+    let find = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         let Some(group) = group else { return Ok(Page { rows: Vec::new(), next: None }) };
-        let (page, mut rows) = (query::season_holders(state, id, group, after, limit)?, Vec::new());
+        let (page, mut rows) =
+            (query::season_holders(state, id, group, after, limit.min(STEP_ORDERS_MAX))?, Vec::new());
         for (order_id, order, seats) in page.rows {
             let buyer = caller.buyer_of(state, order_id, &order)?;
-            rows.push(Vec::from_iter(seats.into_iter().map(|held| {
+            let mut views = Vec::new();
+            for held in seats {
+                let taken = of_renewals && query::is_taken_from_holder(state, &dates, &held)?;
                 let [section, row, seat] = parts(held.labels);
-                HolderView {
+                views.push(HolderView {
                     order_id,
                     show_id: order.shows[0],
                     name: buyer.name.clone(),
@@ -75,8 +81,10 @@ pub async fn holders(
                     category: held.category,
                     price_name: held.price_name,
                     renewed_by: held.renewed_by,
-                }
-            })));
+                    taken,
+                });
+            }
+            rows.push(views);
         }
         Ok(Page { rows, next: page.next })
     };

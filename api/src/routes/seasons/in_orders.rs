@@ -66,11 +66,12 @@ pub fn card_view(held: &HeldTicket) -> Option<CardView> {
 pub fn read_renewals(state: &Ledger, order: (OrderId, &Order), now_ms: u64) -> Result<Vec<RenewalView>, StoreError> {
     let views = query::renewals(state, order, now_ms)?.into_iter().map(|renewal| {
         let seats = renewal.seats.into_iter().map(|(seat, ticket_id, category_id)| RenewalSeatView {
+            taken: renewal.taken.contains(&seat.position),
             place: place(seat.labels),
             category: seat.category,
             price_name: seat.price_name,
-            ticket_id,
-            category_id,
+            ticket_id: ticket_id.filter(|_| !renewal.taken.contains(&seat.position)),
+            category_id: category_id.filter(|_| !renewal.taken.contains(&seat.position)),
             renewed_by: seat.renewed_by,
         });
         let until = rfc3339(renewal.until_ms);

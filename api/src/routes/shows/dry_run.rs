@@ -33,7 +33,7 @@ struct Tally {
 }
 
 impl Tally {
-    /// A move does not affect a reseller, and refunds only tickets that their payer still holds.
+    /// A move does not affect a reseller, and refunds only tickets that their payer still holds, outside seasons.
     fn add(&mut self, stake: &Stake, kind: JobKind) {
         let is_cancellation = kind == JobKind::Cancellation;
         if !is_cancellation && stake.holder.is_none() {
@@ -42,7 +42,8 @@ impl Tally {
         self.orders.insert(stake.order);
         self.people.extend(stake.holder.into_iter().chain([stake.payer]));
         self.tickets += usize::from(stake.holder.is_some());
-        if stake.refundable_minor > 0 && (is_cancellation || stake.holder == Some(stake.payer)) {
+        if stake.refundable_minor > 0 && (is_cancellation || (stake.holder == Some(stake.payer) && !stake.is_of_season))
+        {
             *self.amounts.entry(stake.currency).or_default() += stake.refundable_minor;
         }
     }

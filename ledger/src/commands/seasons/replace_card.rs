@@ -1,8 +1,8 @@
 //! `ReplaceCard`: gives a seat of a season order another card, and sends the order again. By its payer, or by staff who
 //! may find orders.
 //!
-//! The old card opens nothing any more. The new one opens each date whose ticket the payer holds, also one that has come
-//! back from a friend.
+//! The old card opens nothing any more. Nor do the codes and open transfers of the seat's single dates, which a lost phone
+//! has too. The new card opens each date whose ticket the payer holds, also one that has come back from a friend.
 //!
 //! Story: "one card opens every gate".
 
@@ -27,6 +27,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     let held = order.season().filter(|_| order.status == OrderStatus::Complete).and_then(|it| it.seats.get(seat));
     if held.ok_or(SeasonRefusal::Invalid(SeasonField::Seat))?.cards.len() == CARDS_PER_SEAT_MAX {
         return Err(SeasonRefusal::TooManyCards { max: CARDS_PER_SEAT_MAX as u32 }.into());
+    }
+    for line in order.season().into_iter().flat_map(|season| season.lines_of(seat)) {
+        entry.replace_code(order.user, order.lines[line].ticket)?;
     }
     entry.replace_cards(id, &mut order, seat..seat + 1)?;
     if entry.user_required(order.user)?.in_good_standing() && !entry.state.address_of(order.user)?.is_empty() {

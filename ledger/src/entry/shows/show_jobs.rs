@@ -35,6 +35,7 @@ pub struct Stake {
     pub is_paid: bool,
     /// The part of the price that is neither refunded nor owed.
     pub refundable_minor: u64,
+    pub is_of_season: bool,
 }
 
 /// A job while an entry advances it.
@@ -56,6 +57,7 @@ impl<S: Read> State<S> {
         let order: Order = self.row_required(Table::Orders, order_id.as_bytes())?;
         let is_held = !ticket.is_resold() && !self.is_being_refunded(&order, id)?;
         let stake = Stake {
+            is_of_season: order.season().is_some(),
             ticket: id,
             order: order_id,
             payer: order.user,
