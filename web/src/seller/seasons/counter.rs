@@ -108,7 +108,7 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -
             let mut view = picker::view_with(&uri, &form);
             let alert = picker::reason(&error, &mut view);
             let shown = CounterPage::read(&visit, &id, view, &form, form.fields()).await?;
-            let alert = shown.renewal.as_ref().map_or(alert, |renewal| renewal.reason(&error));
+            let alert = if shown.renewal.is_some() { renewal::reason(&error) } else { alert };
             let (form_state, renewable) = (form.refused(&error), Renewable::of(&error));
             page(error.status, &CounterPage { form_state, renewable, alert, ..shown })
         }

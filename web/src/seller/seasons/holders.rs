@@ -34,8 +34,18 @@ struct Holders;
 
 impl CsvRows for Holders {
     type Item = HolderView;
-    const COLUMNS: &'static [&'static str] =
-        &["order", "name", "email", "section", "row", "seat", "category", "price", "renewed by order"];
+    const COLUMNS: &'static [&'static str] = &[
+        "order",
+        "name",
+        "email",
+        "section",
+        "row",
+        "seat",
+        "category",
+        "price",
+        "renewed by order",
+        "sold to another",
+    ];
 
     fn rows(&mut self, holder: &HolderView) -> Vec<Vec<String>> {
         let number = |order: OrderId| order_number(&order.to_string());
@@ -43,7 +53,8 @@ impl CsvRows for Holders {
         let texts = given.into_iter().chain([Some(holder.category.as_str()), holder.price_name.as_deref()]);
         let texts = texts.map(|text| guard_formula(text.unwrap_or_default()).into_owned());
         let renewed = holder.renewed_by.map(number).unwrap_or_default();
-        vec![[number(holder.order_id)].into_iter().chain(texts).chain([renewed]).collect()]
+        let taken = if holder.taken { "yes" } else { "" }.to_string();
+        vec![[number(holder.order_id)].into_iter().chain(texts).chain([renewed, taken]).collect()]
     }
 }
 

@@ -61,7 +61,7 @@ pub async fn hold(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Resp
             // Prices may have changed, so the choices begin again.
             let sent = if error.code() == "season_total_changed" { Form::default() } else { form };
             let shown = RenewPage::read(&visit, &ids, &sent).await?;
-            page(error.status, &RenewPage { alert: shown.renewal.reason(&error), ..shown })
+            page(error.status, &RenewPage { alert: renewal::reason(&error), ..shown })
         }
         result => result,
     }

@@ -18,13 +18,13 @@ pub const RENEW: &str = "renew-";
 
 pub struct RenewedSeat {
     pub field: String,
-    /// Empty for a standing place.
-    ticket_id: String,
     pub label: String,
     /// The value, the label and the amount in minor units of each price. Empty if the seat cannot be renewed.
     pub prices: Vec<(String, String, u64)>,
     pub chosen: String,
     pub renewed_by: Option<OrderId>,
+    /// Somebody else has it on a coming date.
+    pub is_taken: bool,
 }
 
 pub struct Renewal {
@@ -56,25 +56,24 @@ impl Renewal {
                     .collect(),
                 chosen: if sent.fields().is_empty() { first } else { sent.get(&field).into() },
                 renewed_by: seat.renewed_by,
+                is_taken: seat.taken,
                 field,
-                ticket_id: ticket,
             });
         }
         Ok(Renewal { until: season.at_venue(&renewal.until).text, seats })
     }
 
-    /// Returns why its form was rejected. A seat that is gone is named, because the form has no other.
-    pub fn reason(&self, error: &PageError) -> String {
-        match picker::lost_seat(error).map(|lost| self.seats.iter().find(|seat| seat.ticket_id == lost)) {
-            Some(Some(seat)) if seat.renewed_by.is_none() => t!("season-place-is-taken", place = seat.label),
-            Some(_) => t!("refusal-not_renewable").into(),
-            None => picker::reason(error, &mut View::default()),
-        }
-    }
-
     /// Returns the number of seats that can still be renewed.
     pub fn open(&self) -> u32 {
         self.seats.iter().filter(|seat| !seat.prices.is_empty()).count() as u32
+    }
+}
+
+/// Returns why a renewal was rejected. Its form has no other seat to choose, and marks those that are gone.
+pub fn reason(error: &PageError) -> String {
+    match picker::lost_seat(error) {
+        Some(_) => t!("season-seat-cannot-be-renewed").into(),
+        None => picker::reason(error, &mut View::default()),
     }
 }
 

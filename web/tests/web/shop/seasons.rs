@@ -181,5 +181,6 @@ async fn a_holder_renews_before_anybody_else_gets_the_seat() {
     let (seat, confirmed) = (ticked(&asked).remove(0), asked.after("name=\"overrideRenewals\" value=\""));
     let typed = [("seat", seat.as_str()), ("overrideRenewals", &confirmed), ("method", "cash")];
     WholeForm::of(&asked, "currency").send(&staff, &typed).await.is(303);
-    form.send(&holder, &[("renew-0", "")]).await.has("North, row A, seat 2 is no longer free");
+    form.send(&holder, &[("renew-0", "")]).await.has("can no longer be renewed").has("Somebody else has this seat");
+    staff.get(&format!("{manage}/holders.csv?of=renewals")).await.is(200).has("North,A,2,Main,Adult,,yes");
 }
