@@ -4,7 +4,7 @@
 
 use sha2::{Digest as _, Sha256};
 
-use crate::entities::{ImportKey, Listing, Show, ShowDetails, ShowStatus, TicketDetails};
+use crate::entities::{Category, ImportKey, Listing, NewClock, Show, ShowDetails, ShowStatus, TicketDetails};
 pub use crate::folding::{normalised, words};
 use crate::id::{Id, ProductionId, UserId};
 use crate::unicode;
@@ -50,6 +50,23 @@ pub fn is_move(show: &Show, details: &ShowDetails, address: &str, version: Versi
         Feature::DateChanges.enabled(version) && !address.is_empty() && leaves(&show.extras.address, address);
     show.status == ShowStatus::Published
         && (leaves_city || leaves_address || key_of_show(was) != key(name, &details.venue, details.starts_ms))
+}
+
+/// Returns whether a show with slots only gets another start on its day, and sells no ticket for the whole day. That
+/// is no move, because every ticket keeps its time.
+pub fn keeps_tickets<'a>(
+    show: &Show,
+    mut categories: impl Iterator<Item = &'a Category>,
+    (details, address): (&ShowDetails, &str),
+    clock: NewClock,
+    version: Version,
+) -> bool {
+    let starts_ms = show.details.starts_ms;
+    show.is_timed()
+        && details.zone == show.details.zone
+        && clock.later_on_same_day(starts_ms, details.starts_ms).is_some_and(|minutes| minutes != 0)
+        && !is_move(show, &ShowDetails { starts_ms, ..details.clone() }, address, version)
+        && categories.all(|category| category.slot.is_some() || category.is_add_on())
 }
 
 /// Returns whether both shows name a city, and not the same one.

@@ -224,6 +224,8 @@ pub enum Field {
     SlotStart,
     /// The end of a show with slots, which would last several days.
     SlotDays,
+    /// The start of a move, with which every ticket would keep its time.
+    SlotMove,
 }
 
 /// What is wrong with a segment of a seating plan.

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_intake::moment::Zone;
-use holdfast_language::t;
+use holdfast_language::{DateStyle, LocalTime, Locale, t};
 use holdfast_ledger::entities::Slot;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -56,9 +56,16 @@ impl EntryView {
         (ms(self.admits_from)..ms(self.ends_at)).contains(&now_ms)
     }
 
-    /// `10:30–11:00`
+    /// `10:30–11:00`, or `10:30 am–11:00 am` for a reader whose clock has twelve hours.
     pub fn label(&self) -> String {
-        format!("{}–{}", self.from, self.until)
+        let clock = |hour, minute| {
+            Locale::current().date(DateStyle::Clock, LocalTime { year: 2000, month: 1, day: 1, hour, minute })
+        };
+        let in_twelve = |time: &str| {
+            let (hour, minute) = time.split_once(':').filter(|_| !clock(13, 0).contains("13"))?;
+            Some(clock(hour.parse().ok()?, minute.parse().ok()?))
+        };
+        [&self.from, &self.until].map(|time| in_twelve(time).unwrap_or_else(|| time.clone())).join("–")
     }
 
     /// `Entry 10:30–11:00`

@@ -46,10 +46,15 @@ impl Slot {
 }
 
 impl NewClock {
+    /// Returns the old and the new start on the clock, in minutes since the Unix epoch.
+    pub(crate) fn minutes(&self, from_ms: u64, to_ms: u64) -> [i64; 2] {
+        let minute = |ms: u64, offset: i16| (ms / MINUTE_MS as u64) as i64 + i64::from(offset);
+        [minute(from_ms, self.offsets_minutes[0]), minute(to_ms, self.offsets_minutes[1])]
+    }
+
     /// Returns by how many minutes the new start is later on the clock, or `None` if it is on another day.
     pub fn later_on_same_day(&self, from_ms: u64, to_ms: u64) -> Option<i64> {
-        let minute = |ms: u64, offset: i16| (ms / MINUTE_MS as u64) as i64 + i64::from(offset);
-        let (from, to) = (minute(from_ms, self.offsets_minutes[0]), minute(to_ms, self.offsets_minutes[1]));
+        let [from, to] = self.minutes(from_ms, to_ms);
         (from.div_euclid(DAY_MINUTES) == to.div_euclid(DAY_MINUTES)).then_some(to - from)
     }
 }

@@ -130,7 +130,7 @@ pub use payouts::{
     BalanceFilter, SellerBalance, balance_totals, balances, earnings, fee_total, has_payout_work, has_payouts,
     is_request_stale, may_transfer, payout_account_tasks, unknown_transfers,
 };
-pub use productions::{admission_at, dates_between, dates_of_production, picture_lender};
+pub use productions::{admission_at, dates_between, dates_of_production, picture_lender, picture_source};
 pub use record::{Events, change, events, history, order_history};
 pub use refunds::{
     charge_account, is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines,

@@ -2,7 +2,7 @@
 
 use super::pages::{Cursor, Page};
 use super::shows::{SellerFilter, filtered_shows_of_seller};
-use crate::entities::{Admission, Show, ShowStatus, Ticket};
+use crate::entities::{Admission, Show, Ticket};
 use crate::id::{ShowId, TicketId};
 use crate::state::State;
 use crate::storage::store::{Read, StoreError};
@@ -35,12 +35,19 @@ pub fn dates_between<S: Read>(
     filtered_shows_of_seller(state, organiser, &filter, after, limit)
 }
 
-/// Returns the show whose picture a date with slots has, unless it has its own: the first of its production. Buyers
-/// cannot see that of a draft.
+/// Returns the show whose picture a date with slots has, unless it has its own: the first of its production.
 pub fn picture_lender<S: Read>(state: &State<S>, show: &Show) -> Result<Option<(ShowId, Show)>, StoreError> {
     let Some(id) = show.production().filter(|_| show.is_timed()).map(|it| ShowId(it.0)) else { return Ok(None) };
-    let is_visible = |first: &Show| first.status != ShowStatus::Draft || show.status == ShowStatus::Draft;
-    Ok(super::shows::show(state, id)?.filter(is_visible).map(|first| (id, first)))
+    Ok(super::shows::show(state, id)?.map(|first| (id, first)))
+}
+
+/// Returns the show that stores a date's picture, and the version under which the date has it. That of a lent picture
+/// is inverted, so that a cache never takes it for a later one of the date's own.
+pub fn picture_source<S: Read>(state: &State<S>, id: ShowId, show: &Show) -> Result<Option<(ShowId, u64)>, StoreError> {
+    Ok(match show.picture_version {
+        Some(version) => Some((id, version)),
+        None => picture_lender(state, show)?.and_then(|(id, first)| Some((id, !first.picture_version?))),
+    })
 }
 
 /// Returns the admission that makes a scan at `now_ms` a second entry: in a show of several days, only one of that day.

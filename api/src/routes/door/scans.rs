@@ -101,6 +101,7 @@ struct ScanView {
     ticket: Option<DoorTicket>,
     /// The name of the ticket's event, which may be another than the door's.
     event_name: Option<String>,
+    /// The start of that event, or of the ticket's entry.
     starts_at: Option<Rfc3339>,
     /// The number of admitted tickets, after the scan.
     admitted_count: u32,
@@ -117,7 +118,8 @@ fn view(state: &Ledger, staff: &Staff, code: Option<Code>, reason: Option<Reject
         && let Some(ticket) = query::ticket(state, code.ticket)?
     {
         view.reason = reason.map(|reason| reason.for_ticket(state, code.ticket, code.order)).transpose()?;
-        (view.event_name, view.starts_at) = (ticket.details.event_name.clone(), ticket.details.starts_ms.map(rfc3339));
+        let starts_ms = ticket.slot.as_ref().map(|(_, span)| span.start).or(ticket.details.starts_ms);
+        (view.event_name, view.starts_at) = (ticket.details.event_name.clone(), starts_ms.map(rfc3339));
         // The ids are public, so only the ticket's seller learns when its holder came in.
         let admission = query::admission(state, code.ticket)?.filter(|_| ticket.seller == staff.door.seller);
         let mut tickets = DoorTickets::new(state);

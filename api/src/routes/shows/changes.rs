@@ -8,12 +8,14 @@ use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{Command, MoneyAction, MoveTerms, ShowChange};
 use holdfast_ledger::entities::{JobKind, Show, ShowStatus};
 use holdfast_ledger::id::ShowId;
-use holdfast_ledger::identity::is_move;
+use holdfast_ledger::identity::{is_move, keeps_tickets};
 use holdfast_ledger::limits::MESSAGE_CHARS_MAX;
 use holdfast_ledger::outcome::{Closed, Field, Refusal};
+use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::Version;
 use holdfast_model::jobs::{DryRun, JobView};
+use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -192,6 +194,11 @@ pub async fn relocate(
     if is_dry_run || query.dry_run == Some(true) {
         check_start(&app, &show, &change)?;
         let version = app.cluster_version();
+        let categories = app.read(Consistency::Stale, |state| query::categories(state, &show)).await?.value;
+        let (categories, place) = (categories.iter().map(|(_, it)| it), (details, &*change.date.extras.address));
+        if keeps_tickets(&show, categories, place, tagged.clock.unwrap_or_default(), version) {
+            return Err(refused(&Refusal::Invalid { field: Field::SlotMove }, now_ms));
+        }
         let refunds_end_at = Some(rfc3339(checked_deadline_ms(&show, &change, refunds_end_ms, now_ms, version)?));
         let (found, index) = read_dry_run(&app, (&caller, limited), id, JobKind::Move).await?;
         return Ok(json(StatusCode::OK, &DryRun { refunds_end_at, ..found }, index));

@@ -40,10 +40,12 @@ pub fn days_of_sale(
     sale: &Sale,
 ) -> Result<DaysView, StoreError> {
     let Some(mut ticket) = shows.ticket(state, ticket)? else { return Ok(DaysView::default()) };
-    // A sale does not record the time of a slot, which can change. Its title has the name of the slot.
-    ticket.slot = None;
     if let Some((then_ms, now_ms)) = sale.details.starts_ms.zip(ticket.details.starts_ms) {
         ticket.day_spans.iter_mut().for_each(|span| *span = moved(*span, now_ms, then_ms));
+    }
+    // A sale does not record the time of a slot, which can change. So it has the day, and the slot's name in its title.
+    if let Some(starts_ms) = ticket.slot.take().and(sale.details.starts_ms) {
+        ticket.day_spans = vec![DaySpan { number: 1, date_ms: starts_ms, starts_ms, ends_ms: None }];
     }
     Ok(DaysView::of(&ticket))
 }

@@ -94,7 +94,8 @@ async fn put_on_other_dates(
     picture: Option<&NewPicture>,
 ) -> Result<(), ApiError> {
     let mut dates = coming_dates(app, id, show).await?;
-    let lender = app.read(Consistency::Stale, |state| query::picture_lender(state, show)).await?.value;
+    let timed = dates.iter().map(|(_, row)| row).find(|row| row.is_timed()).unwrap_or(show);
+    let lender = app.read(Consistency::Stale, |state| query::picture_lender(state, timed)).await?.value;
     if let Some((first, row)) = lender.filter(|(_, row)| !row.is_cancelled()) {
         dates.retain(|(date, row)| *date != first && (row.picture_version.is_some() || !row.is_timed()));
         dates.extend((first != id).then_some((first, row)));
@@ -136,15 +137,16 @@ pub async fn show(
     };
     let read = |state: &Ledger| {
         let Some(show) = visible(state, id, identity.caller())? else { return Ok(None) };
-        Ok(Some((query::picture(state, id, size)?, show)))
+        let (source, version) = query::picture_source(state, id, &show)?.map_or((id, None), |(it, v)| (it, Some(v)));
+        Ok(Some((query::picture(state, source, size)?, show.status, version)))
     };
     let mut seen = app.read(Consistency::Stale, read).await?;
     // A version of a picture is immutable, so only a node that lacks this version contacts the leader.
-    if !seen.value.as_ref().is_some_and(|(_, show)| query.v.is_some() && show.picture_version == query.v) {
+    if !seen.value.as_ref().is_some_and(|(.., version)| query.v.is_some() && *version == query.v) {
         seen = app.read(Consistency::Linearizable, read).await?;
     }
-    let (picture, show) = found(seen)?.value;
-    let is_lasting = show.status != ShowStatus::Draft && show.picture_version == query.v;
+    let (picture, status, version) = found(seen)?.value;
+    let is_lasting = status != ShowStatus::Draft && version == query.v;
     let headers = [
         (header::CONTENT_TYPE, "image/jpeg"),
         (header::CACHE_CONTROL, if is_lasting { "public, max-age=31536000, immutable" } else { "private, no-cache" }),

@@ -22,16 +22,13 @@ pub struct StockedShow {
     pub availability: Availability,
     /// The caller's own tickets in an open show, if they were requested.
     pub own: Option<Stock>,
-    /// The show that has its picture, and the version of that.
-    picture: Option<(ShowId, u64)>,
+    /// The version of its own picture, or of the one that it is lent.
+    picture: Option<u64>,
 }
 
 impl StockedShow {
     pub fn new(state: &Ledger, id: ShowId, show: Show, availability: Availability) -> Result<StockedShow, StoreError> {
-        let picture = match show.picture_version {
-            Some(version) => Some((id, version)),
-            None => query::picture_lender(state, &show)?.and_then(|(id, first)| Some((id, first.picture_version?))),
-        };
+        let picture = query::picture_source(state, id, &show)?.map(|(_, version)| version);
         Ok(StockedShow { id, show, availability, own: None, picture })
     }
 
@@ -111,7 +108,7 @@ pub fn show_view<'a>(stocked: &'a StockedShow) -> ShowView<'a> {
         asks_name: show.extras.asks_name,
         questions: Vec::new(),
         hidden_questions: Vec::new(),
-        picture: picture.map(|(id, version)| picture_paths(id, version)),
+        picture: picture.map(|version| picture_paths(*id, version)),
         successor_id: show.successor,
         merged_into_id: show.tagged.merged_into,
         categories: None,

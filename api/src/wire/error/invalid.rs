@@ -171,7 +171,7 @@ fn field_name(field: Field) -> &'static str {
         Field::Doors => "doorsAt",
         Field::Street => "address",
         Field::Ends | Field::NamedDay | Field::SlotDays => "endsAt",
-        Field::FirstDay | Field::SlotStart => "startsAt",
+        Field::FirstDay | Field::SlotStart | Field::SlotMove => "startsAt",
         Field::Slot => "entry",
         Field::Closed => "closed",
         Field::Days => "days",
@@ -227,6 +227,9 @@ fn rule(field: Field) -> Option<String> {
         Field::Closed => "Only a category with a time of entry can be closed".into(),
         Field::SlotStart => "Times of entry stay as they are on the same day, and one would be before this start or \
             more than 24 hours after it. To open later, close the early times"
+            .into(),
+        Field::SlotMove => "On the same day, every ticket keeps its time of entry, so this is no move. \
+            Change the start in the details"
             .into(),
         Field::SlotDays => "A show with times of entry lasts at most 24 hours".into(),
         Field::AddOn => "A ticket and an add-on cannot be exchanged for each other".into(),

@@ -4,13 +4,13 @@ use holdfast_testkit::client::Client;
 use holdfast_testkit::shows::Show;
 use serde_json::{Value, json};
 
-use super::{Gate, museum, one_of_each, tickets_of};
+use super::{Gate, buy, museum, one_of_each, tickets_of};
 use crate::shows::{each, rejected};
 
 /// Creates a draft in Berlin, where the clocks go forward on 30 March 2031 and back on 26 October.
 async fn date(organiser: &Client, start: &str, first: Option<&Show>) -> Show {
     let production = first.map(|first| &first.id);
-    let details = json!({"name": "Museum", "startsAt": start, "timeZone": "Europe/Berlin", "productionId": production});
+    let details = json!({"startsAt": start, "timeZone": "Europe/Berlin", "productionId": production});
     Show::draft(organiser, details).await
 }
 
@@ -59,8 +59,27 @@ async fn a_new_start_on_the_same_day_keeps_the_slots_and_the_end() {
     let earlier = show.send("PATCH", "", json!({"startsAt": "2031-07-05T01:00"})).await.is(200).body;
     assert_eq!(json!([earlier["endsAt"], earlier["moved"]]), json!(["2031-07-05T16:00:00.000Z", null]));
     assert_eq!(times(&mut show).await, ["10:30 08:30"]);
+    for is_dry_run in [true, false] {
+        let earlier = json!({"startsAt": "2031-07-05T09:00", "dryRun": is_dry_run});
+        rejected(&show.send("POST", "/move", earlier).await, 400, "invalid", Some("startsAt"));
+    }
     rejected(&show.send("PATCH", "", json!({"startsAt": "2031-07-05T11:00"})).await, 400, "invalid", Some("startsAt"));
     rejected(&show.send("PATCH", "", json!({"endsAt": "2031-07-07T18:00"})).await, 400, "invalid", Some("endsAt"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_receipt_has_the_day_of_a_slot_and_keeps_it_when_the_show_moves() {
+    let (mut organiser, buyer) = (Client::new().await, Client::new().await);
+    organiser.put("/api/organisers/me", json!({"name": "Museum"})).await.is(200);
+    let mut show = date(&organiser, "2031-07-05T10:00", None).await;
+    show.category(slot("10:30", 30)).await;
+    show.publish().await;
+    let receipts = format!("/api/orders/{}/receipts", buy(&show, &buyer, 1).await[0]["orderId"].as_str().unwrap());
+    let issued = buyer.clone().until(&receipts, |read| read.body[0].is_object()).await.body;
+    assert_eq!(each(&issued[0]["lines"][0]["dayTimes"], "date"), ["2031-07-05"]);
+    let moved = show.send("PATCH", "", json!({"startsAt": "2031-08-01T09:00"})).await.is(200).body;
+    assert_eq!(moved["categories"][0]["name"], "09:30");
+    assert_eq!(buyer.clone().get(&receipts).await.is(200).body, issued);
 }
 
 #[tokio::test(start_paused = true)]

@@ -135,17 +135,19 @@ async fn a_picture_is_encoded_again_in_two_sizes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn dates_with_slots_share_the_picture_of_the_first() {
-    let mut first = Show::standing(SHARED_URL, 20, 10).await;
+async fn dates_with_slots_share_the_picture_of_the_first_also_if_that_is_a_draft() {
+    let mut first = Show::draft(&Client::new().await, json!({})).await;
     let details = json!({"productionId": first.id, "startsAt": "2099-07-01T10:00"});
     let mut timed = Show::draft(&first.organiser, details).await;
     timed.category(json!({"name": "10:00", "price": 10, "capacity": 9, "entry": {"after": 0, "minutes": 30}})).await;
+    timed.publish().await;
     let file = Some(("image/png", png(800, 600)));
     first.organiser.clone().send_raw("PUT", &first.path("/picture?allDates=true"), file).await.is(200);
-    let picture = first.send("GET", "", Value::Null).await.is(200).body["picture"].clone();
-    assert!(picture.is_object());
-    assert_eq!(timed.send("GET", "", Value::Null).await.is(200).body["picture"], picture);
+    let picture = timed.send("GET", "", Value::Null).await.is(200).body["picture"].clone();
+    assert_eq!(network::get(format!("{SHARED_URL}{}", picture["small"].as_str().expect("a path"))).await.status(), 200);
     assert_eq!(timed.send("GET", "/dates", Value::Null).await.is(200).body[1]["picture"], picture);
+    first.send("DELETE", "/picture", Value::Null).await.is(200);
+    assert_eq!(timed.send("GET", "", Value::Null).await.is(200).body["picture"], Value::Null, "it has no copy");
 }
 
 #[tokio::test(start_paused = true)]

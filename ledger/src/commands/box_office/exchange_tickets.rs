@@ -2,7 +2,7 @@
 //! cluster.
 //!
 //! - The new tickets are for the same show, or for another date of its production that is not over. Staff can take what
-//!   they could issue.
+//!   they could issue, apart from a slot that is over.
 //! - Each line keeps its price and its tax rate, so no money moves. The old tickets go on sale.
 //! - A ticket that was admitted, passed on, listed, disputed or refunded is rejected.
 //! - Since version 9, a seat that is both old and new stays as it is, a kept seat stays kept back, and the old tickets
@@ -149,12 +149,17 @@ fn new_tickets<S: Write>(entry: &mut Entry<S>, order: &Order, exchange: &Exchang
             }
             let (category, quantity) = (entry.category_required(*id)?, exchange.tickets.len() as u32);
             check_same_kind(&old, category.is_add_on())?;
+            let slot = category.slot;
             let fits = match category.share {
                 Some(_) => !category.is_promised() && category.own_free() >= quantity,
                 None => has_room(category, quantity),
             };
             if !fits {
                 return Err(shortage(quantity, std::iter::once(category)).into());
+            }
+            let now_ms = entry.now_ms();
+            if entry.show_required(exchange.to)?.is_after_slot(slot, now_ms) {
+                return Err(Refusal::NotOnSale { show: exchange.to, reason: Closed::Ended }.into());
             }
             let gone: Vec<_> = old.iter().filter_map(|ticket| Some(ticket.allocation?.category)).collect();
             entry.check_days(exchange.to, [(*id, quantity)], &gone)?;

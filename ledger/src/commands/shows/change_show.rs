@@ -31,7 +31,7 @@ use super::publish_show::check_unique;
 use super::put_category::{self, CategoryPut};
 use super::slots;
 use crate::command::{ChangeFields, DateDetails, ShowChange};
-use crate::entities::{AuditAction, JobKind, Move, Question, Shift, Show, ShowDetails, ShowStatus, TaxRate};
+use crate::entities::{AuditAction, Category, JobKind, Move, Question, Shift, Show, ShowDetails, ShowStatus, TaxRate};
 use crate::entry::questions::lists::changed_questions;
 use crate::entry::shows::productions::on_date;
 use crate::entry::{Caller, Decided, Entry, Stop};
@@ -160,9 +160,9 @@ fn check<S: Write>(
     let is_elsewhere = identity::is_move(show, details, &date.extras.address, entry.state.meta.version);
     let keeps_start = starts_ms / identity::MINUTE_MS == was.starts_ms / identity::MINUTE_MS;
     let is_corrected = is_elsewhere && keeps_start && tagged.is_correction.is_some();
-    let is_unnoticed = retimed.keeps_tickets && change.terms.is_none();
-    let is_move = is_elsewhere && !is_corrected && !is_unnoticed || has_other_name && change.is_other_event;
+    let is_move = is_elsewhere && !is_corrected && !retimed.keeps_tickets || has_other_name && change.is_other_event;
     match &change.terms {
+        Some(_) if !is_move && retimed.keeps_tickets => return Err(Refusal::Invalid { field: Field::SlotMove }.into()),
         Some(_) if !is_move => return Err(Refusal::Invalid { field: Field::Move }.into()),
         Some(terms) => check_message(&terms.message)?,
         None => {}
@@ -261,6 +261,10 @@ fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, mess
             show.reschedule_reminder(now_ms);
         }
     })?;
+    for (category, name) in checked.retimed.names {
+        let renamed = Category { name, ..entry.category_required(category)?.clone() };
+        put_category::write(entry, CategoryPut::Change(category, renamed))?;
+    }
     if checked.tagged.capacity.is_some() {
         entry.share_capacity(id)?;
     }
