@@ -220,9 +220,10 @@ pub struct CloseDeadline<'a> {
 #[serde(rename_all = "camelCase")]
 pub struct StayingTicket<'a> {
     pub ticket: TicketView<'a>,
-    /// The other show's ticket for the same seat.
-    #[schema(value_type = EntityId)]
-    pub other_ticket_id: TicketId,
+    /// The other show's ticket for the same seat. Absent if this one only stays with the rest of its order or listing.
+    #[schema(value_type = Option<EntityId>)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub other_ticket_id: Option<TicketId>,
 }
 
 /// What is left of a merge.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::tickets::ticket_required;
-use crate::entities::{Delivery, Holding, Order, Show, StockClass, Ticket, TicketDetails};
+use crate::entities::{Delivery, Holding, Order, Show, Split, StockClass, Ticket, TicketDetails};
 use crate::entry::tickets::search_words::folded_words;
 use crate::id::{ID_BYTES, OrderId, ShowId, TicketId};
 use crate::identity;
@@ -95,8 +95,9 @@ pub struct MergeEffect {
     pub buyers: [u32; 2],
     /// The unsent tickets whose deadline would pass within a day, each with its order and that deadline.
     pub deadlines: Vec<(TicketId, Ticket, OrderId, u64)>,
-    /// The tickets that stay behind, each with the target's ticket for its seat.
-    pub staying: Vec<(TicketId, Ticket, TicketId)>,
+    /// The tickets that stay behind, each with the target's ticket for its seat. Those without one stay with their order
+    /// or listing.
+    pub staying: Vec<(TicketId, Ticket, Option<TicketId>)>,
     /// Whether the numbers and lists may lack some: a show has sold more than [`PAGE_SCAN_MAX`] tickets, both have more
     /// seats than that, or a list has more than [`PAGE_ROWS_MAX`] rows.
     pub is_partial: bool,
@@ -127,12 +128,13 @@ pub fn merge_effect<S: Read>(
         let Some((seat, ticket)) = seat.zip(keys::id_at(&key, key.len() - ID_BYTES).map(TicketId)) else { continue };
         if let Some(other) = state.tickets_at_seat(large, seat, 1)?.pop() {
             let (ticket, other) = if small == id { (ticket, other) } else { (other, ticket) };
-            effect.staying.push((ticket, ticket_required(state, ticket)?, other));
+            effect.staying.push((ticket, ticket_required(state, ticket)?, Some(other)));
         }
         if effect.staying.len() > PAGE_ROWS_MAX {
             break;
         }
     }
+    add_bound_tickets(state, &mut effect.staying)?;
     // No deadline is more than a day before its start.
     let starts_ms = target.details.starts_ms;
     if starts_ms <= now_ms + 2 * DAY_MS {
@@ -151,6 +153,29 @@ pub fn merge_effect<S: Read>(
     effect.staying.truncate(PAGE_ROWS_MAX);
     effect.deadlines.truncate(PAGE_ROWS_MAX);
     Ok(effect)
+}
+
+/// Adds the tickets that those in `staying` hold back.
+fn add_bound_tickets<S: Read>(
+    state: &State<S>,
+    staying: &mut Vec<(TicketId, Ticket, Option<TicketId>)>,
+) -> Result<(), StoreError> {
+    let mut at = 0;
+    while staying.len() <= PAGE_ROWS_MAX
+        && let Some((id, ticket, _)) = staying.get(at).cloned()
+    {
+        for other in state.moving_with(id, &ticket, ticket.split() != Split::Any)? {
+            if staying.iter().any(|(known, ..)| *known == other) {
+                continue;
+            }
+            let row = ticket_required(state, other)?;
+            if !row.withdrawn && row.is_in_stock() && row.show == ticket.show {
+                staying.push((other, row, None));
+            }
+        }
+        at += 1;
+    }
+    Ok(())
 }
 
 /// Returns the order that waits for a ticket, and the deadline for sending it if its event starts at `starts_ms`.

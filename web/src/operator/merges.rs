@@ -31,7 +31,7 @@ struct MergePage {
     buyers: (u32, u32),
     /// Unsent tickets, each with its deadline after the merge.
     deadlines: Vec<(Ticket, Moment)>,
-    staying: Vec<(Ticket, String)>,
+    staying: Vec<(Ticket, Option<String>)>,
     is_partial: bool,
 }
 
@@ -66,9 +66,9 @@ impl MergePage {
     }
 }
 
-/// Returns the tickets that stay behind, each with the id of the target's ticket for its seat.
-pub fn staying(tickets: Vec<StayingTicket<'static>>) -> Vec<(Ticket, String)> {
-    tickets.into_iter().map(|stays| (stays.ticket.into(), stays.other_ticket_id.to_string())).collect()
+/// Returns the tickets that stay behind, each with the id of the target's ticket for its seat, if there is one.
+pub fn staying(tickets: Vec<StayingTicket<'static>>) -> Vec<(Ticket, Option<String>)> {
+    tickets.into_iter().map(|stays| (stays.ticket.into(), stays.other_ticket_id.map(|id| id.to_string()))).collect()
 }
 
 /// `GET /operator/shows/{id}/merge?into=`

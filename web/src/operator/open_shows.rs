@@ -41,7 +41,7 @@ struct ShowPage {
     /// The show into which it is merged.
     target: Option<Show>,
     /// Its tickets whose seats the target has too, each with the id of the target's ticket.
-    staying: Vec<(Ticket, String)>,
+    staying: Vec<(Ticket, Option<String>)>,
 }
 
 impl ShowPage {

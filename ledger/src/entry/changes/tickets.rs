@@ -169,6 +169,7 @@ impl<S: Write> Entry<'_, S> {
         if let Some(left) = before.show.filter(|_| ticket.show.is_some() && ticket.show != before.show) {
             self.show_counters(left)?.successor = ticket.show;
         }
+        self.follow_event_name(id, &before, ticket)?;
         if let (true, Holding::Locked { order }) = (is_other, ticket.holding) {
             self.note_edit(order, id, before.listing(), ticket.listing())?;
         }

@@ -92,6 +92,20 @@ impl<S: Write> Entry<'_, S> {
         Ok(free)
     }
 
+    /// Renames the line of a held or sold ticket whose title has followed the new name of its event. The sale keeps the
+    /// title under which it was bought.
+    pub fn follow_event_name(&mut self, id: TicketId, before: &Ticket, ticket: &Ticket) -> Result<(), StoreError> {
+        let (Holding::Locked { order } | Holding::Sold { order }) = ticket.holding else { return Ok(()) };
+        let name = ticket.details.event_name.as_ref();
+        if !self.has(Feature::Listings) || name == before.details.event_name.as_ref() || name != Some(&ticket.title) {
+            return Ok(());
+        }
+        let mut row = self.order_required(order)?;
+        let Some(line) = row.lines.iter_mut().find(|line| line.ticket == id) else { return Ok(()) };
+        line.title.clone_from(&ticket.title);
+        self.state.put(Table::Orders, order.as_bytes(), &row)
+    }
+
     /// Notes on a live order that the remarks of its ticket have changed. A change back to what the buyer saw ends that.
     pub fn follow_remarks(&mut self, id: TicketId, before: Remarks, ticket: &Ticket) -> Result<(), StoreError> {
         let after = ticket.tagged.remarks();

@@ -6,15 +6,16 @@
 
 use std::collections::BTreeSet;
 
-use crate::entities::{Door, Gate, Holding, ShowDetails, Split, StockClass, Ticket};
+use crate::entities::{Door, Gate, Holding, Order, ShowDetails, Split, StockClass, Ticket};
 use crate::entry::{Entry, settle};
 use crate::event::News;
 use crate::id::{GateId, OrderId, ShowId, TicketId, UserId};
 use crate::identity;
 use crate::limits::GATES_PER_DOOR_MAX;
 use crate::outcome::Refusal;
+use crate::state::State;
 use crate::storage::keys::{self, ShowTicketKey};
-use crate::storage::store::{StoreError, Write};
+use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
 
@@ -69,6 +70,31 @@ pub(crate) struct Relocated {
     staying: BTreeSet<TicketId>,
 }
 
+impl<S: Read> State<S> {
+    /// Returns the tickets that belong into the batch of this one: those of its order, and perhaps of its listing.
+    pub(crate) fn moving_with(
+        &self,
+        id: TicketId,
+        ticket: &Ticket,
+        with_listing: bool,
+    ) -> Result<Vec<TicketId>, StoreError> {
+        let mut others = Vec::new();
+        if !Feature::Listings.enabled(self.meta.version) {
+            return Ok(others);
+        }
+        let row = |id: TicketId| self.row_required::<Ticket>(Table::Tickets, id.as_bytes());
+        if let Holding::Sold { order } | Holding::Locked { order } = ticket.holding {
+            for line in self.row_required::<Order>(Table::Orders, order.as_bytes())?.lines {
+                others.extend((row(line.ticket)?.holding == ticket.holding).then_some(line.ticket));
+            }
+        }
+        for other in ticket.listed_with(id).into_iter().filter(|_| with_listing && ticket.is_unsold_loose()) {
+            others.extend(row(other)?.is_unsold_loose().then_some(other));
+        }
+        Ok(others)
+    }
+}
+
 impl<S: Write> Entry<'_, S> {
     /// Moves the next tickets of an open show, and tells the sellers who send them. A ticket stays if its seat is listed
     /// at the destination.
@@ -76,7 +102,7 @@ impl<S: Write> Entry<'_, S> {
         let mut batch = Relocated::default();
         for id in self.first_tickets(from, to)? {
             let Some(ticket) = self.relocate_ticket(id, (from, to), &mut batch)? else { continue };
-            for other in self.moving_with(id, &ticket, true)? {
+            for other in self.state.moving_with(id, &ticket, true)? {
                 self.relocate_ticket(other, (from, to), &mut batch)?;
             }
             if batch.moved >= MOVED_MAX {
@@ -100,23 +126,6 @@ impl<S: Write> Entry<'_, S> {
         Ok(tickets)
     }
 
-    /// Returns the tickets that belong into the batch of this one: those of its order, and perhaps of its listing.
-    fn moving_with(&self, id: TicketId, ticket: &Ticket, with_listing: bool) -> Result<Vec<TicketId>, StoreError> {
-        let mut others = Vec::new();
-        if !self.has(Feature::Listings) {
-            return Ok(others);
-        }
-        if let Holding::Sold { order } | Holding::Locked { order } = ticket.holding {
-            for line in self.order_required(order)?.lines {
-                others.extend((self.ticket_required(line.ticket)?.holding == ticket.holding).then_some(line.ticket));
-            }
-        }
-        for other in ticket.listed_with(id).into_iter().filter(|_| with_listing && ticket.is_unsold_loose()) {
-            others.extend(self.ticket_required(other)?.is_unsold_loose().then_some(other));
-        }
-        Ok(others)
-    }
-
     /// Returns whether a ticket has to stay because of its own seat, or that of a ticket which it is bound to.
     fn is_held_back(
         &mut self,
@@ -135,7 +144,7 @@ impl<S: Write> Entry<'_, S> {
                 continue;
             }
             if let Destination::Show(..) = to {
-                let others = self.moving_with(next, &ticket, ticket.split() != Split::Any)?;
+                let others = self.state.moving_with(next, &ticket, ticket.split() != Split::Any)?;
                 bound.extend(others.into_iter().filter(|other| seen.insert(*other)));
             }
             to.describe(&mut ticket);

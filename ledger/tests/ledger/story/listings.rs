@@ -153,7 +153,8 @@ impl<S: Write> Story<S> {
                     writeln!(told, "{} is to be sent by {}", self.names.of(ticket.0), time(deadline_ms))?;
                 }
                 for (ticket, _, other) in effect.staying {
-                    writeln!(told, "{} stays because of {}", self.names.of(ticket.0), self.names.of(other.0))?;
+                    let cause = other.map_or("its order or listing".into(), |other| self.names.of(other.0));
+                    writeln!(told, "{} stays because of {cause}", self.names.of(ticket.0))?;
                 }
             }
             _ => {

@@ -92,3 +92,19 @@ async fn an_operator_merges_a_duplicate_and_lifts_the_redirect() {
     Browser::new().get(&page).await.is(200);
     assert_eq!(api.get(&format!("/api/shows/{target}")).await.body["free"], json!(3));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_merge_brings_missing_pictures_along_and_renames_ordered_tickets() {
+    let (mut operator, mut seller, mut buyer) = (Client::operator().await, Client::new().await, Client::new().await);
+    let (tickets, old) = listed(&mut seller, "any", seats("Artic Monkeys", &[1])).await;
+    let (_, target) = listed(&mut seller, "any", seats("Arctic Monkeys", &[2])).await;
+    for picture in ["picture", "map/picture"] {
+        operator.send_raw("PUT", &format!("/api/shows/{old}/{picture}"), Some(("image/png", flyer(800, 600)))).await;
+    }
+    let order = buyer.post("/api/orders", json!({"ticketId": tickets[0]})).await.is(201).id();
+    operator.post(&format!("/api/operator/shows/{old}/merge"), json!({"into": target})).await.is(200);
+
+    Browser::new().get(&format!("/shows/{target}")).await.has("class=\"show-picture\"").has("Plan of the venue");
+    let line = &buyer.get(&format!("/api/orders/{order}")).await.is(200).body["ticket"];
+    assert_eq!((&line["title"], &line["was"]["title"]), (&json!("Arctic Monkeys"), &json!("Artic Monkeys")));
+}
