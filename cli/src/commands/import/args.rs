@@ -36,6 +36,10 @@ pub struct ImportArgs {
     /// Change tickets that are known already to what the file has
     #[arg(long, conflicts_with = "check")]
     pub update: bool,
+    /// How buyers get the tickets: the seller sends those that somebody else has issued, or they get a code from this
+    /// shop [default: code, and known tickets keep theirs]
+    #[arg(long, value_name = "HOW", value_parser = ["seller", "code"], conflicts_with = "show")]
+    pub delivery: Option<String>,
     #[command(flatten)]
     pub plan: PlanArgs,
     #[command(flatten)]

@@ -21,7 +21,10 @@ const PAGE_LINES: usize = 500;
 
 /// Imports the tickets; fails if a line was rejected.
 pub async fn import(args: &ImportArgs, listing: &Listing, client: &Client, account: &Account) -> Result<(), Failure> {
-    let report = send(client, account, listing, args.query()).await?;
+    let report = send(client, account, listing, args).await?;
+    if args.delivery.is_none() && report.created > 0 {
+        note("buyers get a code from this shop; if somebody else has issued the tickets, add --delivery seller");
+    }
     listing.recognised(&report).into_iter().chain(report.warning().as_deref()).for_each(note);
     conclude(args, account, &report)
 }
@@ -103,10 +106,11 @@ impl ImportArgs {
 }
 
 /// Sends the valid lines in batches, and collects the results of all lines.
-async fn send(client: &Client, account: &Account, listing: &Listing, query: &str) -> Result<Report, Failure> {
+async fn send(client: &Client, account: &Account, listing: &Listing, args: &ImportArgs) -> Result<Report, Failure> {
+    let query = args.query();
     let mut report = Report { wrong: listing.wrong().collect(), ..Report::default() };
     let bar = progress_bar(listing.tickets().count());
-    let mut good = listing.bodies();
+    let mut good = listing.bodies_with(args.delivery.as_deref());
     loop {
         let (lines, bodies): (Vec<u64>, Vec<Value>) = good.by_ref().take(PAGE_LINES).unzip();
         if lines.is_empty() {

@@ -47,9 +47,12 @@ async fn a_repeated_import_creates_nothing_twice() {
 
     let second = import(file, &url);
     assert_eq!((number(&second, "created"), number(&second, "known"), number(&second, "refused")), (0, 3, 5));
+    assert!(output.contains("add --delivery seller"), "{output}");
+    let columns = ["--external-id", "id", "--title", "name", "--price", "cost", "--section", "place"];
+    holdfast(&[&["import", file, "--url", &url, "--update", "--delivery", "seller"], &columns[..]].concat());
     let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("a response");
     let listed: Vec<serde_json::Value> = listed.json().await.expect("a list");
-    assert_eq!(listed.len(), 3);
+    assert_eq!(Vec::from_iter(listed.iter().map(|ticket| &ticket["delivery"])), ["seller"; 3]);
 
     let wrong = holdfast(&["import", file, "--url", &url, "--external-id", "nummer"]);
     assert_eq!(wrong.status.code(), Some(2));

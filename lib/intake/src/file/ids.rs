@@ -34,6 +34,17 @@ impl Listing {
         })
     }
 
+    /// Like [`Listing::bodies`], with the seller's answer for all tickets: `seller` or `code`. Without one, new tickets
+    /// get the API's default, and known ones keep theirs.
+    pub fn bodies_with(&self, delivery: Option<&str>) -> impl Iterator<Item = (u64, Value)> {
+        self.bodies().map(move |(line, mut body)| {
+            if let Some(delivery) = delivery {
+                body["delivery"] = delivery.into();
+            }
+            (line, body)
+        })
+    }
+
     /// Returns how tickets without an id were recognised, if the file has some and a part of it was known already.
     pub fn recognised(&self, report: &Report) -> Option<&'static str> {
         let is_known = report.unchanged + report.differing + report.changed > 0;

@@ -46,7 +46,7 @@ impl Report {
             let text = |error: &Value, name: &str| error[name].as_str().unwrap_or_default().to_string();
             self.wrong.extend(errors.iter().map(|error| Wrong {
                 line,
-                field: text(error, "field"),
+                field: text(error, "field").replace("faceValue", "face value"),
                 code: text(error, "code"),
                 message: text(error, "message"),
             }));
@@ -103,7 +103,10 @@ pub fn shared(wrong: &[Wrong]) -> Vec<Shared> {
         if place == kinds.len() {
             kinds.push(Vec::new());
         }
-        kinds[place].push(fault);
+        // The seats of one line often share its fault.
+        if kinds[place].last().is_none_or(|last| (last.line, &last.message) != (fault.line, &fault.message)) {
+            kinds[place].push(fault);
+        }
     }
     let message = |fault: &Wrong| match fault.field.as_str() {
         "" => fault.message.clone(),
@@ -203,7 +206,7 @@ mod tests {
             message: format!("bad on {line}"),
         };
         let mut all: Vec<Wrong> = (2..=501).map(|line| wrong(line, "invalid")).collect();
-        all.push(wrong(502, "too_large"));
+        all.extend([wrong(502, "too_large"), wrong(502, "too_large")]);
         let told = shared(&all);
         assert_eq!(told.len(), 2);
         assert_eq!((told[0].place().as_str(), told[0].message.as_str()), ("lines 2 to 501", "price: bad on 2"));

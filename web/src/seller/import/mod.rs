@@ -54,7 +54,7 @@ const TEMPLATE: [Column; 10] = [
     Column::StartsAt,
 ];
 /// Fields that determine how a file is read, besides its columns.
-const CHOICES: [&str; 5] = ["encoding", "timeZone", "dateOrder", "decimalMark", "currency"];
+const CHOICES: [&str; 6] = ["encoding", "timeZone", "dateOrder", "decimalMark", "currency", "delivery"];
 
 type ImportForm = Form<FORM_BYTES_MAX>;
 
@@ -207,7 +207,11 @@ impl Upload {
             return Err(Box::new((StatusCode::UNAUTHORIZED, shown(alert.into()))));
         }
         let posted = form.clone();
-        let upload = match off_thread(pages, visit, move || read(&posted).map(Upload::of)).await {
+        let upload = match off_thread(pages, visit, move || {
+            read(&posted).map(|listing| Upload::of(listing, posted.get("delivery")))
+        })
+        .await
+        {
             Ok(Ok(upload)) => upload,
             Ok(Err(error)) => return Err(Box::new((StatusCode::BAD_REQUEST, shown(sentence(error))))),
             Err(error) => return Err(Box::new((error.status, shown(error.message().into())))),
@@ -220,8 +224,9 @@ impl Upload {
         Err(Box::new((StatusCode::BAD_REQUEST, shown(alert).with(upload.listing))))
     }
 
-    fn of(listing: Listing) -> Upload {
-        let mut bodies = listing.bodies().map(|(_, body)| body).peekable();
+    fn of(listing: Listing, delivery: &str) -> Upload {
+        let delivery = Some(delivery).filter(|name| !name.is_empty());
+        let mut bodies = listing.bodies_with(delivery).map(|(_, body)| body).peekable();
         let next = || bodies.peek().is_some().then(|| bodies.by_ref().take(BULK_TICKETS_MAX).collect());
         let batches = std::iter::from_fn(next).collect();
         drop(bodies);
@@ -318,7 +323,11 @@ pub async fn confirm(State(pages): State<Pages>, visit: Visit, form: ImportForm)
             go(&visit.named(&format!("/sell?imported={created}&changed={changed}&known={known}&ended={ended}"))),
         );
     }
-    let notice =
-        format!("Tickets put on sale: {}. Changed: {}. Not done: {}.", done.created, done.changed, done.refused());
+    let notice = format!(
+        "Tickets put on sale: {}. Changed: {}. Lines with tickets that were left out: {}.",
+        done.created,
+        done.changed,
+        done.refused()
+    );
     ok(&ImportPage { notice, faults: shared(&done.wrong), ..ImportPage::new(&visit, &form, String::new()) })
 }

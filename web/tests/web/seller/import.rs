@@ -155,3 +155,17 @@ async fn a_missing_time_zone_is_the_first_question() {
     let read = seller.answer(again.has("Where does it take place?"), "/sell/import", &[("timeZone", "London")]).await;
     read.is(200).has("1 of 1 lines can go on sale").has_not("Where does it take place?");
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_import_asks_who_has_issued_the_tickets() {
+    let (seller, mut api) = Browser::with_client().await;
+    seller.get("/sell/import").await.has("Who has issued the tickets?");
+    // The picker on `/sell` sends a file without an answer.
+    let unanswered = seller.upload("/sell/import", b"title,price\nCup,5\n").await.is(200);
+    assert_eq!(unanswered.html.matches("Who has issued the tickets?").count(), 2, "also before the confirmation");
+    let csv = "title,price,starts\nDerby,5,2031-07-25 19:30\n";
+    let zone = seller.submit("/sell/import", "/sell/import", &[("csv", csv), ("delivery", "seller")]).await.is(200);
+    let preview = seller.answer(zone, "/sell/import", &[("csv", csv), ("timeZone", "London")]).await.is(200);
+    seller.answer(preview.has("You send each ticket"), "/sell/import/confirm", &[("csv", csv)]).await.is(303);
+    assert_eq!(api.get("/api/tickets?seller=me").await.is(200).body[0]["delivery"], "seller");
+}

@@ -233,6 +233,7 @@ async fn the_response_to_a_form_outlives_a_change() {
     let ticket = shop.ticket("Row S, seat 2", "20.00").await;
     let order = shop.lock(&ticket, &account).await;
     browser.go("/sell/import").await;
+    browser.css("[name=delivery][value=code]").await.click().await.expect("a click");
     browser.css("#csv").await.send_keys("title,price\nKept line,5\n").await.expect("typed");
     browser.press("Preview").await;
     browser.wait_for("1 of 1 lines can go on sale").await;

@@ -352,6 +352,7 @@ async fn take_sellers(shop: &Storefront, device: Device, shape: &str) {
         take(&browser, name, shape).await;
     }
     browser.go("/sell/import").await;
+    browser.css("[name=delivery][value=code]").await.click().await.expect("a click");
     let lines = "title,price,currency\nFront row,48.00,EUR\n,30.00,EUR\nBalcony,free,EUR\n";
     browser.css("#csv").await.send_keys(lines).await.expect("typed");
     browser.press("Preview").await;

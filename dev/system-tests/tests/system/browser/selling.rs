@@ -48,6 +48,7 @@ async fn a_file_is_checked_before_its_lines_go_on_sale() {
     let shop = Storefront::open(1).await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.go("/sell/import").await;
+    browser.css("[name=delivery][value=code]").await.click().await.expect("a click");
     let lines = "title,price\nGood seat,20.00\n,30.00\nFree seat,0\nOther seat,25.00\n";
     browser.css("#csv").await.send_keys(lines).await.expect("typed");
     browser.press("Preview").await;
