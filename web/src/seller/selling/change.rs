@@ -1,7 +1,9 @@
 //! One change of many tickets: a new price, a percentage of each price, off sale, or on sale again.
 
 use holdfast_intake::price::{self, Expected, NOT_ABOVE_ZERO, Price};
+use holdfast_ledger::entities::FaceValues;
 use holdfast_ledger::money::{Currency, Decimal, PRICE_MINOR_MAX};
+use holdfast_ledger::outcome::ListingRefusal;
 
 use crate::client::error::PageError;
 use crate::ui::money;
@@ -72,6 +74,18 @@ impl Change {
         }
     }
 
+    /// Like [`Change::on`], under the shop's rule for face values.
+    fn under(self, rule: FaceValues, ticket: &Ticket) -> Result<u64, &'static str> {
+        let price_minor = self.on(ticket)?;
+        let face_minor = ticket.face_value.as_ref().and_then(|value| value.minor_in(&ticket.currency));
+        match rule.check(price_minor, face_minor, ticket.currency.parse().unwrap_or(Currency::USD)) {
+            _ if self == Change::OffSale => Ok(price_minor),
+            Ok(()) => Ok(price_minor),
+            Err(ListingRefusal::FaceValueRequired) => Err("This shop requires its face value"),
+            Err(_) => Err("This shop allows no price above its face value"),
+        }
+    }
+
     /// Returns the name of the change, which is that of its button.
     pub fn name(self) -> &'static str {
         match self {
@@ -121,10 +135,10 @@ pub struct Preview {
 }
 
 impl Preview {
-    pub fn of<'a>(change: Change, tickets: impl Iterator<Item = &'a Ticket>) -> Preview {
+    pub fn of<'a>(change: Change, rule: FaceValues, tickets: impl Iterator<Item = &'a Ticket>) -> Preview {
         let mut preview = Preview { change, steps: Vec::new(), stays: Vec::new(), has_held: false };
         for ticket in tickets {
-            match change.on(ticket) {
+            match change.under(rule, ticket) {
                 Ok(price_minor) => {
                     let (id, currency) = (ticket.id.clone(), ticket.currency.clone());
                     preview.steps.push(Step { ticket: id, price_minor, currency });
@@ -248,6 +262,18 @@ mod tests {
     }
 
     #[test]
+    fn a_preview_follows_the_rule_for_face_values() {
+        let plain = ticket("available", 20.0, "USD", json!(null));
+        let mut faced = ticket("available", 20.0, "USD", json!(null));
+        faced.face_value = ticket("available", 20.0, "USD", json!(22)).next_price;
+        let capped = |change: Change, ticket: &Ticket| change.under(FaceValues::HighestPrice, ticket);
+        assert_eq!(capped(Change::Part(11_000), &faced), Ok(2_200));
+        assert_eq!(capped(Change::Part(11_100), &faced), Err("This shop allows no price above its face value"));
+        assert_eq!(capped(Change::Part(9_000), &plain), Err("This shop requires its face value"));
+        assert_eq!(capped(Change::OffSale, &plain), Ok(2_000));
+    }
+
+    #[test]
     fn a_preview_counts_changes_and_shows_new_prices() {
         let tickets = [
             ticket("available", 20.0, "USD", json!(null)),
@@ -257,7 +283,7 @@ mod tests {
         ];
         let preview = |button: &str, typed: &str| {
             let change = Change::read(button, typed, "USD").unwrap();
-            Preview::of(change, tickets.iter())
+            Preview::of(change, FaceValues::Optional, tickets.iter())
         };
         let raised = preview("price", "+10 %");
         assert_eq!(raised.label(), "3 tickets will cost €55.00 and $22.00 to $33.00");
@@ -269,7 +295,7 @@ mod tests {
         assert_eq!(set.button(), "Yes, change the price of 1 ticket");
         assert_eq!(preview("off", "").label(), "3 tickets will go off sale");
         assert_eq!(preview("on", "").label(), "1 ticket will go on sale again for $20.00");
-        let nothing = Preview::of(Change::OffSale, tickets[3..].iter());
+        let nothing = Preview::of(Change::OffSale, FaceValues::Required, tickets[3..].iter());
         assert_eq!((nothing.label().as_str(), nothing.is_empty()), ("Nothing changes", true));
     }
 }

@@ -230,7 +230,8 @@ pub async fn look_over(visit: Visit, Path(address): Path<Address>, form: Form) -
         Ok(change) => change,
         Err(error) => return shown.refused(&error),
     };
-    let preview = Preview::of(change, shown.tickets.iter().filter(|ticket| shown.is_ticked(ticket)));
+    let rule = super::remarks::face_values(&visit).await.unwrap_or_default();
+    let preview = Preview::of(change, rule.into(), shown.tickets.iter().filter(|ticket| shown.is_ticked(ticket)));
     ok(&EventPage { preview: Some(preview), ..shown })
 }
 
