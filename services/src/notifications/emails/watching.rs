@@ -1,7 +1,7 @@
-//! Emails to people who follow one ticket: its new price, and their turn in its line.
+//! Emails to people who follow one ticket: its new price, their turn in its line, and its withdrawal.
 
 use holdfast_events::wire::Price;
-use holdfast_events::wire::types::{self, PlaceStatus};
+use holdfast_events::wire::types::{self, LeftReason, PlaceStatus, TicketStatus};
 use holdfast_model::services::UnsubscribeLink;
 use holdfast_model::tickets::TicketView;
 
@@ -10,7 +10,8 @@ use crate::notifications::orders::offered;
 
 const PRICE_CHANGED: Template = Template::limited("price-changed", "reminders");
 const OFFER: Template = Template::limited("offer", "offers");
-pub(super) const TEMPLATES: &[Template] = &[PRICE_CHANGED, OFFER];
+const LINE_CLOSED: Template = Template::limited("line-closed", "reminders");
+pub(super) const TEMPLATES: &[Template] = &[PRICE_CHANGED, OFFER, LINE_CLOSED];
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     match received.kind() {
@@ -22,6 +23,9 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         }
         (EventType::LineOffered, Body::Place(place)) => {
             mailer.locale_of(place.user_id, None).await?.scope(offer(mailer, about, place)).await
+        }
+        (EventType::LineLeft, Body::Place(place)) if place.reason == Some(LeftReason::Closed) => {
+            mailer.locale_of(place.user_id, None).await?.scope(line_closed(mailer, about, place)).await
         }
         _ => Ok(()),
     }
@@ -94,6 +98,18 @@ async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Resul
             .says(t!("email-ticket-waiting-free-again", duration = span))
             .says(t!("email-after-offered-next-in"));
     mailer.send(place.user_id, &about_ticket(content, t!("buy-it"), place.ticket_id, &view)).await
+}
+
+/// Most lines end with a sale, which those in line expect.
+async fn line_closed(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Result<(), HandlerError> {
+    let view = read_ticket(&mailer.api, place.ticket_id).await?;
+    let Some(view) = view.filter(|view| view.status == TicketStatus::Withdrawn) else { return Ok(()) };
+    let subject = t!("email-line-closed-event", event = view.details().event_and_day());
+    let content = EmailContent::new(LINE_CLOSED, about, subject, t!("email-line-closed-reason"))
+        .says(t!("email-line-closed"))
+        .lists(offered(&[&view]))
+        .leads(t!("email-show-the-ticket"), format!("{}/tickets/{}", about.site, place.ticket_id));
+    mailer.send(place.user_id, &content).await
 }
 
 /// Ends the email with a ticket and a link to its page, where the recipient can also stop such emails.

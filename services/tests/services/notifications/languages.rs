@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use holdfast_ledger::entities::{
-    JobKind, OfferEnd, RefundChannel, RefundReason, RefundStatus, ResaleStatus, TransferStatus,
+    JobKind, LeftReason, OfferEnd, RefundChannel, RefundReason, RefundStatus, ResaleStatus, TransferStatus,
 };
 use holdfast_ledger::event::News;
 use holdfast_ledger::id::ShowId;
 use holdfast_testkit::pseudo::{self, english_words, html_text, pdf_text};
 
+use super::listings::left_line;
 use super::notices::{announce, notice, payer};
 use super::refunds::refund;
 use super::transfers::{resale, sent, transfer};
@@ -133,6 +134,7 @@ async fn no_email_to_a_buyer_has_text_from_outside_the_catalogue() {
     });
     routes.change(format!("GET /api/services/orders/{}", order()), changes);
     routes.set(format!("POST /api/services/users/{}/link", buyer()), 200, mails::link("verify"));
+    routes.change_ticket(json!({ "status": "withdrawn" }));
     let others = [
         locked(),
         confirmed(),
@@ -141,6 +143,7 @@ async fn no_email_to_a_buyer_has_text_from_outside_the_catalogue() {
         Event { event_type: EventType::RefundRequested, ..refund(65, RefundReason::Request, RefundStatus::Owed, 1999) },
         link_asked_for(EventType::UserVerificationRequested, 3, 51),
         of_user(EventType::UserNotified, More::News(News::DeliverySent(order()))),
+        left_line(LeftReason::Closed),
     ];
     let others = sent(&routes, &others).await;
     let [waiting, ended] = bank_transfers::each_kind(&routes).await;

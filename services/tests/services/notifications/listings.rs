@@ -1,5 +1,6 @@
 //! Emails about a ticket's note and face value, and about an operator's withdrawal.
 
+use holdfast_ledger::entities::LeftReason;
 use holdfast_ledger::event::News;
 
 use super::transfers::sent;
@@ -65,5 +66,23 @@ async fn a_buyer_of_a_merged_ticket_reads_the_old_date_and_their_right() {
         routes.change(format!("GET /api/services/orders/{}", order()), json!({ "tickets": [line] }));
         let texts = sent(&routes, &[corrected(5)]).await.texts("corrected");
         assert!(["You bought: Cup", "Tue 1 Jun 2027", right].iter().all(|it| texts[0].contains(it)), "{texts:?}");
+    }
+}
+
+pub fn left_line(reason: LeftReason) -> Event {
+    let status = PlaceStatus::Left(reason);
+    let body = EventBody::Place { place: PlaceId(id(6)), ticket: ticket(), user: buyer(), status };
+    event(EventType::LineLeft, id(6), 1, body)
+}
+
+#[tokio::test(start_paused = true)]
+async fn people_in_line_hear_of_a_withdrawal() {
+    for (reason, status, emails) in
+        [(LeftReason::Closed, "withdrawn", 1), (LeftReason::Closed, "sold", 0), (LeftReason::User, "withdrawn", 0)]
+    {
+        let routes = Routes::with_buyer("Floor");
+        routes.change(format!("GET /api/tickets/{}", ticket()), json!({ "status": status }));
+        let texts = sent(&routes, &[left_line(reason)]).await.texts("line-closed");
+        assert_eq!(texts.len(), emails, "{texts:?}");
     }
 }

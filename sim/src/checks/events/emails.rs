@@ -55,6 +55,7 @@ fn optional(row: &Row) -> &'static [&'static str] {
         ("transfer:voided", _) => &["transfer-voided"],
         ("resale:ended", _) => &["resale-ended"],
         ("line:offered", _) => &["offer"],
+        ("line:left", _) => &["line-closed"],
         ("ticket:updated", "price") => &["price-changed"],
         ("user:resale_offered", _) => &["resale-offered"],
         ("user:notified", _) => &["payout", "delivery", "listing"],

@@ -108,3 +108,14 @@ async fn a_merge_brings_missing_pictures_along_and_renames_ordered_tickets() {
     let line = &buyer.get(&format!("/api/orders/{order}")).await.is(200).body["ticket"];
     assert_eq!((&line["title"], &line["was"]["title"]), (&json!("Arctic Monkeys"), &json!("Artic Monkeys")));
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_line_for_a_withdrawn_ticket_promises_no_offer() {
+    let (tickets, _) = listed(&mut Client::new().await, "any", seats("Polo", &[1])).await;
+    let ((waiting, _), page) = (Browser::signed_up().await, format!("/tickets/{}", tickets[0]));
+    Client::new().await.post("/api/orders", json!({"ticketId": tickets[0]})).await.is(201);
+    waiting.submit(&page, &format!("{page}/join"), &[]).await.is(303);
+    waiting.get(&page).await.has("gets it offered");
+    Client::operator().await.post(&format!("/api/operator{page}/withdraw"), json!({"reason": "Forged"})).await.is(200);
+    waiting.get(&page).await.has("The shop has taken this ticket off sale").has_not("gets it offered");
+}
