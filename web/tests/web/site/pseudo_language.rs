@@ -131,7 +131,8 @@ async fn tour_bank_transfer(tour: &mut Tour, show: &mut Show) {
 /// Buys a season of one date, which a second one renews.
 async fn tour_season(tour: &mut Tour, organiser: &Client) {
     let season = async |renews: Option<&str>| {
-        let (show, _) = seated(organiser, json!({ "name": "Матч", "venue": "Зал" })).await;
+        let (show, _) =
+            seated(organiser, json!({ "name": if renews.is_some() { "Финал" } else { "Матч" }, "venue": "Зал" })).await;
         let price = json!({ "category": "Партер", "name": "Полный", "total": 20 });
         let mut body = json!({ "name": "Сезон", "showIds": [show.id], "prices": [price] });
         if let Some(earlier) = renews {
