@@ -30,7 +30,8 @@ const FIXED: &[(&str, &str)] = &[
     ("/api/shows/{id}", "/questions/0/kind"),
     ("/api/shows/{id}", "/questions/0/onReceipt"),
     ("/api/shows/{id}", "/questions/0/per"),
-    // The category is no add-on.
+    // The category is a slot, so it has no days and is no add-on.
+    ("/api/shows/{id}/categories/{categoryId}", "/days"),
     ("/api/shows/{id}/categories/{categoryId}", "/saleEndsAt"),
     ("/api/shows/{id}/categories/{categoryId}", "/ticketsPerBuyerMax"),
     // The ticket sells after the start.
@@ -58,7 +59,7 @@ fn other_values(document: &Value, name: &str, schema: &Value, shown: &Value) -> 
     let listed = parts(document, schema).into_iter().filter_map(|part| part["enum"].as_array()).flatten();
     let listed: Vec<Value> = listed.map(|it| if shown.is_array() { json!([it]) } else { it.clone() }).collect();
     let values = match (name, shown) {
-        ("apiVersion" | "renews", _) => vec![Value::Null],
+        ("apiVersion" | "entry" | "renews", _) => vec![Value::Null],
         ("bankTransfer", _) => vec![json!({"daysToPay": 3, "percentMax": 30})],
         ("colour", _) => vec![json!("#1c3c8a")],
         ("currency", _) => vec![json!("EUR")],
@@ -147,7 +148,10 @@ impl Trial<'_> {
 /// Returns the faults of one operation.
 async fn faults(document: &Value, (method, route): (&str, &str), request: &Value, resource: &Value) -> Vec<String> {
     let world = World::fresh().await;
-    let (mut client, path, example) = example(&world, route).await;
+    let (mut client, path, mut example) = example(&world, route).await;
+    if route.contains("/categories/") {
+        (example["days"], example["entry"]) = (Value::Null, json!({"after": 30, "minutes": 30}));
+    }
     let mut required = example.clone();
     let method = method.to_uppercase();
     let shown = client.send(&method, &path, Some(required.clone())).await.is(200).body;

@@ -55,7 +55,7 @@ request! {
     READ_ONLY = [
         "id", "userId", "version", "orderId", "status", "lineLength", "resaleOf", "resoldAs", "reservedUntil",
         "reservedForSeconds", "priceVersion", "detailsVersion", "nextPrice", "saleEnded", "refunded", "showId",
-        "categoryId", "days", "dayTimes", "sellerGone", "createdAt", "listing", "withdrawnByOperator",
+        "categoryId", "days", "dayTimes", "entry", "sellerGone", "createdAt", "listing", "withdrawnByOperator",
         "withdrawalReason",
     ];
 }
