@@ -44,7 +44,7 @@ async fn a_seller_finds_a_draft_without_reading_their_other_shows() {
     }
     date(&rival, "Hamlet", 9, &Value::Null).await;
     organiser.put("/api/organisers/me", json!({"name": "Quokka Club"})).await.is(200);
-    for (words, found) in [("hamle", 1), ("hamelt", 1), ("hamlet+june", 1), ("floor", 4), ("quokka", 4), ("zebra", 0)] {
+    for (words, found) in [("hamle", 1), ("hamelt", 1), ("hamlet+2099", 1), ("floor", 4), ("quokka", 4), ("zebra", 0)] {
         let before = world.rows_read_from(Table::Shows);
         let shows = organiser.get(&format!("/api/shows?seller=me&q={words}")).await.is(200).body;
         assert_eq!(each(&shows, "id").len(), found, "{words}");
