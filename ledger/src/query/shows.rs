@@ -3,11 +3,11 @@
 use super::pages::{Cursor, List, Page, id_at_end, page, page_between};
 use super::tickets::SEARCH_WORDS_MAX;
 use crate::entities::{Organiser, Picture, PictureSize, Show, User};
-use crate::entry::shows::why_closed;
+use crate::entry::shows::{TIMED_DAY, TIMED_DAY_MS, why_closed};
 use crate::entry::tickets::search_words::{folded_words, show_index_words};
 use crate::id::{ID_BYTES, ProductionId, ShowId, UserId};
 use crate::identity;
-use crate::limits::PAGE_SCAN_MAX;
+use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::meta::Migration;
 use crate::outcome::Closed;
 use crate::state::State;
@@ -150,7 +150,8 @@ fn is_found(show: &Show, search: &[String], driving: &str, key: &[u8]) -> bool {
         && search.iter().all(|prefix| words.iter().any(|word| word.starts_with(prefix.as_str())))
 }
 
-/// Returns the listed shows that have started and still sell at `now_ms`, by the end of their sale.
+/// Returns the listed shows that have started and still sell at `now_ms`, by the end of their sale. Days with slots
+/// follow the others.
 pub fn shows_running<S: Read>(
     state: &State<S>,
     now_ms: u64,
@@ -158,10 +159,23 @@ pub fn shows_running<S: Read>(
     limit: usize,
 ) -> Result<Page<(ShowId, Show)>, StoreError> {
     let list = List { table: Table::ShowsSellingLate, prefix: &[], order: Direction::Ascending };
-    page_between(state, &list, (&now_ms.saturating_add(1).to_be_bytes(), None), after, limit, |key| {
+    let running = |key: &[u8]| -> Result<Option<(ShowId, Show)>, StoreError> {
         let (id, show) = show_at(state, list.table, key)?;
         Ok((show.details.starts_ms < now_ms && organiser_stands(state, &show)?).then_some((id, show)))
-    })
+    };
+    let (limit, mut rows) = (limit.clamp(1, PAGE_ROWS_MAX), Vec::new());
+    let [soonest, latest] = [1, TIMED_DAY_MS].map(|ms| now_ms.saturating_add(ms).to_be_bytes());
+    if after.is_none_or(|after| after.is_before(&TIMED_DAY)) {
+        let page = page_between(state, &list, (&soonest[..], Some(&TIMED_DAY[..])), after, limit, running)?;
+        if page.next.is_some() || page.rows.len() == limit {
+            return Ok(Page { rows: page.rows, next: page.next.or_else(|| Some(Cursor::at(&TIMED_DAY))) });
+        }
+        rows = page.rows;
+    }
+    let [from, to] = [soonest, latest].map(|end| [&TIMED_DAY[..], &end[..]].concat());
+    let days = page_between(state, &list, (&from[..], Some(&to[..])), after, limit - rows.len(), running)?;
+    rows.extend(days.rows);
+    Ok(Page { rows, next: days.next })
 }
 
 /// Returns the distinct folded words of listed shows that begin with `prefix`, at most `limit` and

@@ -111,7 +111,7 @@ tables! {
     ShowsByStart = 41,
     /// word, 0, start, show → `()`, for listed shows.
     ShowsByWord = 42,
-    /// end of the sale, show → `()`, for listed shows whose sale ends after their start.
+    /// end of the sale, show → `()`, for listed shows whose sale ends after their start. Days with slots have a prefix.
     ShowsSellingLate = 43,
     /// seller, start, show → `()`, for organisers, and for sellers with tickets in an open show.
     ShowsBySeller = 44,

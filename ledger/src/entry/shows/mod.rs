@@ -227,6 +227,12 @@ impl<S: Write> Entry<'_, S> {
     }
 }
 
+/// Begins the key in `ShowsSellingLate` of a day with slots that sells for at most [`TIMED_DAY_MS`] after its start. So
+/// the list of running shows need not pass over all coming days of a museum.
+pub(crate) const TIMED_DAY: [u8; 1] = [u8::MAX];
+/// The longest day on a clock.
+pub(crate) const TIMED_DAY_MS: u64 = 25 * 3_600_000;
+
 /// Returns the index rows that follow from a show's own row.
 pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
     let starts_ms = show.details.starts_ms;
@@ -251,7 +257,9 @@ pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
         rows.push((Table::ShowsByWord, keys::show_word(word.as_bytes(), starts_ms, id)));
     }
     if show.sale_ends_ms() > starts_ms {
-        rows.push((Table::ShowsSellingLate, keys::deadline(show.sale_ends_ms(), id.0).to_vec()));
+        let is_timed_day = show.is_timed() && show.sale_ends_ms() - starts_ms <= TIMED_DAY_MS;
+        let prefix: &[u8] = if is_timed_day { &TIMED_DAY } else { &[] };
+        rows.push((Table::ShowsSellingLate, [prefix, &keys::deadline(show.sale_ends_ms(), id.0)[..]].concat()));
     }
     rows
 }
