@@ -137,13 +137,11 @@ async fn five_forms_put_six_months_on_sale_and_plans_change() {
     Browser::new().get(&summer).await.is(200).has_not("<small>Closed</small>");
     let exchange = format!("/sell{winter}{order}/exchange");
     let read = async || visitor.get(&format!("/api{order}")).await.html.parse::<Value>().unwrap();
-    let paid = holdfast_testkit::read_until("the order is paid", read, |order| order["status"] == "complete").await;
+    holdfast_testkit::read_until("the order is paid", read, |order| order["status"] == "complete").await;
     let to = format!("{exchange}?to={}", &summer["/shows/".len()..]);
     office.get(&exchange).await.is(200).has("Later dates").has_not(&to);
     office.get(&format!("{exchange}?from=2031-03-30")).await.is(200).has(&to);
-    let tickets = paid["tickets"].as_array().unwrap().iter().map(|line| ("old", id(line)));
-    let typed = Vec::from_iter(tickets.chain([("category", id(&after[3]))]));
-    office.submit(&to, &exchange, &typed).await.is(303);
+    office.open(&to, "category").await.send(office, &[("category", id(&after[3]))]).await.is(303);
     visitor.get(&order).await.is(200).has("30 Mar").has("11:30");
     assert_eq!(museum.day("2031-03-30").await.1[3]["sold"], 4);
 }
@@ -229,12 +227,15 @@ async fn days_and_times_that_are_over_give_way_to_the_others() {
     office.answer(review, &format!("/sell{yesterday}/publish"), &[("also", &others)]).await.is(303);
     Browser::new().get(&tomorrow).await.is(200).has(&format!("href=\"{today}#times\""));
 
+    let listed = Client::new().await.get("/api/shows").await.is(200).body;
+    assert_eq!(each(&listed, "id"), [days[1].0.id.as_str(), days[2].0.id.as_str()]);
+
     let issued = json!({"quantity": 1, "categoryId": days[2].1[0], "method": "complimentary"});
     let order = days[2].0.send("POST", "/issue", issued).await.is(201).id();
     let exchange = format!("/sell{tomorrow}/orders/{order}/exchange");
     let to = format!("{exchange}?to={}", days[1].0.id);
     office.get(&exchange).await.is(200).has(&to);
-    office.get(&to).await.is(200).has("At 240").has_not("At 0");
+    office.get(&to).await.is(200).has("<bdi>At 240<").has_not("<bdi>At 0<");
 
     clock::advance(Duration::from_secs(3 * 3_600)).await;
     Browser::new().get(&today).await.is(200).has("Choose another day").has(&format!("href=\"{tomorrow}#times\""));
