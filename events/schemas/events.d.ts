@@ -100,6 +100,8 @@ export interface OrderCreated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present for a season ticket. */
+  seasonId?: string;
   /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
@@ -163,6 +165,8 @@ export interface OrderCancelled {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present for a season ticket. */
+  seasonId?: string;
   /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
@@ -263,6 +267,8 @@ export interface OrderUpdated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present for a season ticket. */
+  seasonId?: string;
   /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
@@ -326,6 +332,8 @@ export interface OrderCompleted {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present for a season ticket. */
+  seasonId?: string;
   /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
@@ -389,6 +397,8 @@ export interface OrderReinstated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present for a season ticket. */
+  seasonId?: string;
   /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
@@ -709,6 +719,8 @@ export interface OrderRefunded {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present for a season ticket. */
+  seasonId?: string;
   /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
@@ -847,9 +859,17 @@ export interface ShowMoved {
 export interface CategoryCreated {
   /** Present for a standing category. */
   capacity?: number;
+  /** Present and true if that time sells nothing. */
+  closed?: boolean;
   currency: string;
   /** The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on. */
   days?: Array<number>;
+  /** Present if its tickets admit at one time of the day. */
+  entry?: {
+    /** The minutes from the start of the show, by the venue's clocks. */
+    after: number;
+    minutes: number;
+  };
   id: string;
   name: string;
   /** The standard price, which each ticket takes when it is locked. */
@@ -857,19 +877,29 @@ export interface CategoryCreated {
   prices: Array<{
     name: string;
     price: number;
+    /** Present if it is sold only for this many tickets at a time. `price` is that of one. */
+    setOf?: number;
   }>;
   showId: string;
   /** Rises by one with every change. 0 when created. */
   version: number;
 }
 
-/** The name, prices, capacity or days of a category changed. */
+/** The name, prices, capacity, days or entry of a category changed. */
 export interface CategoryUpdated {
   /** Present for a standing category. */
   capacity?: number;
+  /** Present and true if that time sells nothing. */
+  closed?: boolean;
   currency: string;
   /** The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on. */
   days?: Array<number>;
+  /** Present if its tickets admit at one time of the day. */
+  entry?: {
+    /** The minutes from the start of the show, by the venue's clocks. */
+    after: number;
+    minutes: number;
+  };
   id: string;
   name: string;
   /** The standard price, which each ticket takes when it is locked. */
@@ -877,6 +907,8 @@ export interface CategoryUpdated {
   prices: Array<{
     name: string;
     price: number;
+    /** Present if it is sold only for this many tickets at a time. `price` is that of one. */
+    setOf?: number;
   }>;
   showId: string;
   /** Rises by one with every change. 0 when created. */
@@ -1325,9 +1357,17 @@ export interface ShowDeleted {
 export interface CategoryDeleted {
   /** Present for a standing category. */
   capacity?: number;
+  /** Present and true if that time sells nothing. */
+  closed?: boolean;
   currency: string;
   /** The days of the show on which it admits, counted from 1. Absent for all days, and empty for an add-on. */
   days?: Array<number>;
+  /** Present if its tickets admit at one time of the day. */
+  entry?: {
+    /** The minutes from the start of the show, by the venue's clocks. */
+    after: number;
+    minutes: number;
+  };
   id: string;
   name: string;
   /** The standard price, which each ticket takes when it is locked. */
@@ -1335,6 +1375,8 @@ export interface CategoryDeleted {
   prices: Array<{
     name: string;
     price: number;
+    /** Present if it is sold only for this many tickets at a time. `price` is that of one. */
+    setOf?: number;
   }>;
   showId: string;
   /** Rises by one with every change. 0 when created. */
@@ -1435,6 +1477,8 @@ export interface OrderExchanged {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present for a season ticket. */
+  seasonId?: string;
   /** Present and true if an import has made the change, and the buyer is not told of it. */
   silent?: boolean;
   /** The status of an order. */
