@@ -106,8 +106,9 @@ check: tools-check
 	@$(STAGE) tests $(QUICK_ENV) $(RUN_TESTS) quick $(WORKSPACE_TESTS) $(TESTS)
 
 # The same for one crate: CRATE=web, and TESTS=seat_map for the tests with that in their name.
+# Only with --all-targets does cargo build holdfast-features, and so share the libraries that macros also use.
 test-crate: tools-check
-	@$(STAGE) tests $(QUICK_ENV) $(RUN_TESTS) quick --locked -p holdfast-features \
+	@$(STAGE) tests $(QUICK_ENV) $(RUN_TESTS) quick --locked --all-targets -p holdfast-features \
 		-p $(patsubst holdfast-cli,holdfast,holdfast-$(CRATE)) $(TESTS)
 
 # Everything that gives the same result for the same commit. It also compiles and lints the long tests.
