@@ -143,7 +143,10 @@ impl OrderDetails {
             for line in &order.lines {
                 if let Some(ticket) = shows.ordered_ticket(state, line.ticket)? {
                     if let Some(show) = ticket.show.filter(|_| ticket.title != line.title) {
-                        let title = shows.required(state, show)?.retitled(&line.title);
+                        let title = match ticket.slot.is_some() && ticket.bought_by() == Some(*id) {
+                            true => Some(ticket.title.clone()),
+                            false => shows.required(state, show)?.retitled(&line.title),
+                        };
                         details.titles.extend(title.map(|title| ((*id, line.ticket), title)));
                     }
                     if ticket.allocation.is_some() {

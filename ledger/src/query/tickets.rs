@@ -81,10 +81,23 @@ impl LastShow {
         if ticket.holding == Holding::Free && ticket.is_in_stock() {
             let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
             (ticket.title, ticket.price_minor) = (title(show, &category, None), category.price_minor);
+        } else if ticket.slot.is_some() {
+            let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
+            if let Some(title) = with_present_time(&ticket.title, &show.details.name, &category.name) {
+                ticket.title = title;
+            }
         }
         let exists = show.has_ticket(&ticket);
         Ok((ticket, exists))
     }
+}
+
+/// Returns a title with the present name of its slot, if both name a time. A move to another hour renames such slots.
+fn with_present_time(title: &str, show: &str, slot: &str) -> Option<String> {
+    let is_time = |name: &str| matches!(name.as_bytes(), [b'0'..=b'2', b'0'..=b'9', b':', b'0'..=b'5', b'0'..=b'9']);
+    let (time, price) = title.strip_prefix(show)?.strip_prefix(", ")?.split_at_checked(slot.len())?;
+    let is_whole = price.is_empty() || price.starts_with(" (");
+    (is_whole && is_time(time) && is_time(slot)).then(|| format!("{show}, {slot}{price}"))
 }
 
 /// Returns the ledger time at which the lock or offer on a ticket ends, or `None` for a free or sold ticket.

@@ -68,7 +68,7 @@ async fn a_new_start_on_the_same_day_keeps_the_slots_and_the_end() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_receipt_has_the_day_of_a_slot_and_keeps_it_when_the_show_moves() {
+async fn a_move_renames_the_slot_of_a_sold_ticket_but_keeps_its_receipt() {
     let (mut organiser, buyer) = (Client::new().await, Client::new().await);
     organiser.put("/api/organisers/me", json!({"name": "Museum"})).await.is(200);
     let mut show = date(&organiser, "2031-07-05T10:00", None).await;
@@ -80,6 +80,12 @@ async fn a_receipt_has_the_day_of_a_slot_and_keeps_it_when_the_show_moves() {
     let moved = show.send("PATCH", "", json!({"startsAt": "2031-08-01T09:00"})).await.is(200).body;
     assert_eq!(moved["categories"][0]["name"], "09:30");
     assert_eq!(buyer.clone().get(&receipts).await.is(200).body, issued);
+
+    let line = buyer.clone().get(&receipts.replace("/receipts", "")).await.is(200).body["tickets"][0].clone();
+    let guest = show.send("GET", "/guests", Value::Null).await.is(200).body[0].clone();
+    for title in [&line["title"], &line["categoryName"], &guest["title"]] {
+        assert!(title.as_str().unwrap().ends_with("09:30"), "{title}");
+    }
 }
 
 #[tokio::test(start_paused = true)]
