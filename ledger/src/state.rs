@@ -75,6 +75,8 @@ pub(crate) struct Fronts {
     pub pay_by_ms: Option<u64>,
     /// The position of the fill's present source, while older rows wait for the indexes of version 12. Always exact.
     pub fill_source: Option<u8>,
+    /// Whether a season's date has blocks of segments to pack. Always exact.
+    pub blocks_due: bool,
 }
 
 impl<S: Read> State<S> {
@@ -181,6 +183,7 @@ impl<S: Read> State<S> {
             || self.fronts.refunds_upto.is_some()
             || self.fronts.productions_upto.is_some()
             || self.fronts.fill_source.is_some()
+            || self.fronts.blocks_due
             || self.meta.shows.jobs_due > 0
             || self.reminder_is_due()
             || self.payouts_are_due()

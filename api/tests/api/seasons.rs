@@ -164,6 +164,32 @@ async fn the_map_has_the_seats_that_are_free_on_every_date() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_large_map_finds_each_seat_on_a_date_with_another_plan() {
+    let mut season = Season::of_three(&Client::new().await).await;
+    for (date, game) in season.games.iter_mut().enumerate() {
+        let main = game.send("GET", "/seats", Value::Null).await.body[0]["categoryId"].take();
+        let row = |row: u32| segment(main.as_str().unwrap(), "South", &row.to_string(), 1);
+        let mut rows = Vec::from_iter((0..140).map(row));
+        if date == 2 {
+            // The first 64 segments are a copy, and the last row moves from the third block of them to the second.
+            rows[70..].rotate_right(1);
+        }
+        game.send("POST", "/seats", json!({ "segments": rows })).await.is(200);
+    }
+    let south = async |club: &mut Client, of: String| {
+        json!(all_pages(club, &format!("{of}/seats?section=South&limit=100")).await)
+    };
+    for (date, at) in [(1, 62), (1, 63), (2, 70), (2, 139)] {
+        let seat = south(&mut season.club, season.games[date].path("")).await[at]["seats"][0]["ticketId"].take();
+        season.games[date].send("POST", "/issue", json!({"ticketIds": [seat], "method": "cash"})).await.is(201);
+    }
+    let path = season.path("");
+    let rows = south(&mut season.club, path).await;
+    assert_eq!(Vec::from_iter((0..140).filter(|at| rows[*at]["seats"][0]["free"] == false)), [62, 63, 138, 139]);
+    assert_eq!(season.send("GET", "/sections", Value::Null).await.is(200).body[1]["categories"][0]["free"], 136);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_card_opens_its_gates_until_it_is_replaced() {
     let (mut season, mut holder) = (Season::of_three(&Client::new().await).await, Client::new().await);
     let order = season.sell(&mut holder, &[0, 1]).await;

@@ -111,6 +111,8 @@ pub(super) const INDEXES: &[Table] = &[
     Table::SeasonRenewals,
     Table::SeasonPrices,
     Table::SeasonCards,
+    Table::SegmentBlocks,
+    Table::SegmentBlocksDue,
     Table::DiscountsByCategory,
     Table::OrganiserTills,
     Table::ImportedOrders,

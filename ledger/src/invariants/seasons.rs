@@ -1,7 +1,7 @@
 //! Checks seasons, and that each season order has the same seats on all its dates.
 
 use super::Scan;
-use crate::entities::{Order, Season, Show, Ticket};
+use crate::entities::{BLOCK_SEGMENTS, Order, Season, Show, Ticket};
 use crate::entry::seasons::renewals::labels_of;
 use crate::entry::seasons::rows::{SeasonRows, renewal_prefix, seat_digest};
 use crate::id::{OrderId, SeasonId, ShowId};
@@ -26,11 +26,20 @@ impl<S: Read> Scan<'_, S> {
             .try_for_each(|owner| self.index(Table::SeasonsByOwner, &keys::pair(owner, id.0), &()))
     }
 
-    /// Checks that a show names only seasons that have it.
+    /// Checks that a show names only seasons that have it, and that each block of such a show is up to date or due.
     pub(super) fn check_seasons_of_show(&mut self, id: ShowId, show: &Show) -> Result<(), StoreError> {
         for known in show.seasons() {
             let season: Season = self.state.row_required(Table::Seasons, known.id.as_bytes())?;
             self.holds(season.dates.contains(&id), || format!("show {id} is no date of its season {}", known.id));
+        }
+        for block in (0..show.segments.div_ceil(BLOCK_SEGMENTS)).filter(|_| !show.seasons().is_empty()) {
+            let key = keys::segment(id, block);
+            if self.state.store().get(Table::SegmentBlocksDue, &key)?.is_some() {
+                self.holds(self.state.fronts.blocks_due, || format!("the sweep overlooks block {block} of show {id}"));
+                self.index(Table::SegmentBlocksDue, &key, &())?;
+            } else {
+                self.index(Table::SegmentBlocks, &key, &self.state.pack_block(id, block)?)?;
+            }
         }
         Ok(())
     }

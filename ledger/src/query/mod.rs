@@ -142,7 +142,7 @@ pub use rooms::{
     shows_locked_by, token_subject, turn, uncounted_ranks,
 };
 pub use sales::{SaleRecord, sale, sale_records, sales_are_recorded};
-pub use season_map::{PlanDifferences, keep_free_in_season, plan_differences, segment_stocks};
+pub use season_map::{PlanDifferences, SeasonMap, plan_differences};
 pub use seasons::{
     HeldSeat, Renewal, SeasonDates, card_of, code_of_card, is_taken_from_holder, renewals, season, season_holders,
     season_job, season_seats_at, seasons,

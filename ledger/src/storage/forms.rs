@@ -148,7 +148,7 @@ of_one_form!(crate::entities::Earnings, crate::entities::ProviderTransfer);
 of_one_form!(crate::entities::PayoutAccount, crate::entities::PayoutControl);
 of_one_form!(crate::entities::Answers, crate::entities::PaymentMethods, crate::entities::ShopSettings);
 of_one_form!(crate::entities::FaceValues, crate::entities::PreferredLeaders);
-of_one_form!(crate::entities::Season, crate::entities::SeasonJob);
+of_one_form!(crate::entities::Season, crate::entities::SeasonJob, crate::entities::SegmentBlock);
 of_one_form!(crate::entities::BankAccess);
 of_one_form!(crate::entities::CodeId, crate::entities::Discount);
 of_one_form!((TicketId, crate::id::OrderId), crate::identity::Digest, crate::entities::LogoInfo);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::entities::{Category, Room, Segment, Show, Stock};
+use crate::entities::{Category, Room, Segment, SegmentBlock, Show, Stock};
 use crate::id::{ID_BYTES, ShowId};
 use crate::storage::keys::{LotKey, SegmentKey};
 use crate::storage::row_cache::RowCache;
@@ -14,6 +14,7 @@ pub(crate) struct ShowRows {
     pub shows: RowCache<[u8; ID_BYTES], Show>,
     pub categories: RowCache<[u8; ID_BYTES], Category>,
     pub segments: RowCache<SegmentKey, Segment>,
+    pub blocks: RowCache<SegmentKey, SegmentBlock>,
     pub lots: RowCache<LotKey, Stock>,
     pub buyers: RowCache<[u8; 2 * ID_BYTES], u32>,
     pub rooms: RowCache<[u8; ID_BYTES], Room>,
@@ -28,6 +29,7 @@ impl ShowRows {
             shows: RowCache::new(Table::Shows),
             categories: RowCache::new(Table::Categories),
             segments: RowCache::new(Table::Segments),
+            blocks: RowCache::new(Table::SegmentBlocks),
             lots: RowCache::new(Table::Lots),
             buyers: RowCache::new(Table::Buyers),
             rooms: RowCache::new(Table::Rooms),

@@ -316,7 +316,7 @@ tables! {
     ShowsByProduction = 190,
     /// `()` → the last show that has its production, while the sweep gives them to those from before version 7.
     ProductionMigration = 191,
-    /// season → [`Season`](crate::entities::Season). Since version 12 of the cluster, like the next seven.
+    /// season → [`Season`](crate::entities::Season). Since version 12 of the cluster, like the next nine.
     Seasons = 192,
     /// organiser, season → `()`, and the same with the season or the date that it renews.
     SeasonsByOwner = 193,
@@ -332,6 +332,10 @@ tables! {
     SeasonCards = 198,
     /// job → [`SeasonJob`](crate::entities::SeasonJob).
     SeasonJobs = 199,
+    /// show, block → [`SegmentBlock`](crate::entities::SegmentBlock), for the dates of seasons.
+    SegmentBlocks = 178,
+    /// show, block → `()`, for their blocks that the sweep has yet to pack.
+    SegmentBlocksDue = 179,
     /// show, order → `()`, for the orders of organised shows that were completed.
     OrdersByShow = 210,
     /// user, order → the name of the order's buyer. Erased with `Personal`.

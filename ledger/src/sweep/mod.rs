@@ -25,6 +25,7 @@ impl<S: Read> State<S> {
         self.read_production_migration()?;
         self.read_refund_migration()?;
         self.read_fill_front()?;
+        self.read_blocks_front()?;
         self.read_emails_front()?;
         self.read_outbox_front()
     }
@@ -89,6 +90,7 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_production_migration(max)?;
         self.sweep_refund_migration(max)?;
         self.sweep_fill(max)?;
+        self.sweep_blocks()?;
         self.sweep_reminders(max)?;
         self.sweep_jobs(max)?;
         self.sweep_bank_transfers(max)?;

@@ -4,12 +4,10 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::entities::{Permission, Segment};
+use holdfast_ledger::entities::{BLOCK_SEGMENTS, Permission};
 use holdfast_ledger::id::ShowId;
-use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::outcome::{Refusal, SeasonRefusal};
-use holdfast_ledger::query::{self, PlanDifferences, SeasonDates};
-use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::query::{self, PlanDifferences, SeasonDates, SeasonMap};
 use holdfast_raft::node::Consistency;
 
 use super::access::{found, may, visible};
@@ -55,19 +53,18 @@ impl Plans {
         Ok(Plans { dates, first, differences, log_index })
     }
 
-    fn narrow(&self, state: &Ledger, segments: &mut [(u32, Segment)]) -> Result<(), StoreError> {
-        query::keep_free_in_season(state, &self.dates, &self.differences, segments)
+    fn map(&self) -> SeasonMap<'_> {
+        SeasonMap::new(&self.dates, &self.differences)
     }
 }
 
-/// Compares the plan of each later date with the first. One read per page, so that none delays applying entries.
+/// Compares the plan of each later date with the first. One read per block, so that none delays applying entries.
 async fn compare(app: &App, dates: &SeasonDates, segments: u32) -> Result<Vec<PlanDifferences>, ApiError> {
     let mut all = Vec::new();
     for date in dates.coming.iter().skip(1).copied() {
         let mut differences = PlanDifferences::new();
-        for from in (0..segments).step_by(PAGE_ROWS_MAX) {
-            let numbers = from..segments.min(from + PAGE_ROWS_MAX as u32);
-            let read = app.node.read(Consistency::Stale, |state| query::plan_differences(state, dates, date, numbers));
+        for block in 0..segments.div_ceil(BLOCK_SEGMENTS) {
+            let read = app.node.read(Consistency::Stale, |state| query::plan_differences(state, dates, date, block));
             differences.extend(read.await?);
             tokio::task::yield_now().await;
         }
@@ -92,7 +89,7 @@ pub async fn season_seats(
     let plans = Plans::read(&app, &identity, &id, &mut listing).await?;
     let mut seen = seat_map::read_page(&app, &listing, plans.first, query).await?;
     let mut segments = Vec::from_iter(seen.value.rows.iter().map(|row| (row.number, row.segment)));
-    app.node.read(Consistency::Stale, |state| plans.narrow(state, &mut segments)).await?;
+    app.node.read(Consistency::Stale, |state| plans.map().keep_free(state, &mut segments)).await?;
     seen.value.rows.iter_mut().zip(segments).for_each(|(row, (_, segment))| row.segment = segment);
     Ok(listing.respond(&seen, seat_map::Segment::new))
 }
@@ -110,6 +107,7 @@ pub async fn season_sections(
     mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let plans = Plans::read(&app, &identity, &id, &mut listing).await?;
-    sections::respond(&app, &listing, plans.first, plans.log_index, |state, segments| plans.narrow(state, segments))
+    let mut map = plans.map();
+    sections::respond(&app, &listing, plans.first, plans.log_index, |state, segments| map.keep_free(state, segments))
         .await
 }

@@ -75,7 +75,7 @@ pub async fn respond(
     listing: &Paging,
     (id, segments): (ShowId, u32),
     log_index: u64,
-    narrow: impl Fn(&Ledger, &mut [(u32, Segment)]) -> Result<(), StoreError> + Send + Sync,
+    mut narrow: impl FnMut(&Ledger, &mut [(u32, Segment)]) -> Result<(), StoreError> + Send,
 ) -> Result<Response, ApiError> {
     let sections = app.sections.of(&app.node, id, segments).await?;
     let names = sections.names();

@@ -252,8 +252,12 @@ fn follow<S: Write>(
         after.extend(new.filter(|season| season.dates.contains(&date)).map(|season| season.for_date(id)));
         after.sort_by_key(|season| season.id);
         if after != before {
+            let joins_or_leaves = after.is_empty() != before.is_empty();
             let seasons = Some(after).filter(|after| !after.is_empty());
             entry.update_show(date, EventType::ShowUpdated, |show| show.tagged.seasons = seasons)?;
+            if joins_or_leaves {
+                entry.reset_blocks(date, 0)?;
+            }
         }
     }
     Ok(())

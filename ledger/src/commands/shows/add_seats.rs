@@ -69,6 +69,9 @@ pub(crate) fn planned<S: Write>(
         new.dedup_by(|next, first| join_across_aisle(&mut next.segment, &mut first.segment));
     }
     new.iter().try_for_each(|segment| add(entry, id, segment))?;
+    if added > 0 && !show.seasons().is_empty() {
+        entry.reset_blocks(id, show.segments)?;
+    }
     Ok(Reply::Seats { added, existing: seats as u32 - added })
 }
 

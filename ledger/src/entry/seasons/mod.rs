@@ -1,5 +1,6 @@
 //! What the commands about seasons share. Since version 12 of the cluster.
 
+mod blocks;
 pub(crate) mod cards;
 mod late;
 mod messages;

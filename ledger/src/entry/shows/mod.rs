@@ -213,6 +213,7 @@ impl<S: Write> Entry<'_, S> {
         self.cached.buyers.flush(self.state, |tickets| *tickets == 0)?;
         self.cached.rooms.flush(self.state, |_| false)?;
         self.cached.takings.flush(self.state, |takings| *takings == Default::default())?;
+        self.write_blocks()?;
         self.cached.segments.flush(self.state, |_| false)?;
         self.cached.categories.flush(self.state, |_| false)?;
         self.cached.shows.flush(self.state, |_| false).map(drop)

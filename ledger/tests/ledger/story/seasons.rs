@@ -11,7 +11,7 @@
 //! | `cards o1` | prints what each card that the order ever had does at each date's door |
 
 use holdfast_ledger::command::{Command, NewSeason, NewSeasonPrice, SeasonIssue, SeasonOrder, SeasonPlace};
-use holdfast_ledger::entities::{Holders, PriceRules, Renews};
+use holdfast_ledger::entities::{BLOCK_SEGMENTS, Holders, PriceRules, Renews};
 use holdfast_ledger::id::{CategoryId, OrderId, SeasonId, ShowId, TicketId};
 use holdfast_ledger::outcome::SeasonRefusal;
 use holdfast_ledger::query::{self, HeldSeat};
@@ -138,12 +138,12 @@ impl<S: Write> Story<S> {
             });
             return Ok(joined(lines, "; "));
         }
-        let (first, show) = dates.coming_shows().next().ok_or("no date is coming")?;
-        let differences =
-            dates.coming[1..].iter().map(|date| query::plan_differences(state, &dates, *date, 0..show.segments));
-        let mut rows = query::segments(state, first, None, None, 100)?.rows;
+        let (first, _) = dates.coming_shows().next().ok_or("no date is coming")?;
+        let differences = dates.coming[1..].iter().map(|date| query::plan_differences(state, &dates, *date, 0));
+        let differences = differences.collect::<Result<Vec<_>, _>>()?;
+        let mut rows = query::segments(state, first, None, None, BLOCK_SEGMENTS as usize)?.rows;
         let mut segments = Vec::from_iter(rows.iter().map(|row| (row.number, row.segment)));
-        query::keep_free_in_season(state, &dates, &differences.collect::<Result<Vec<_>, _>>()?, &mut segments)?;
+        query::SeasonMap::new(&dates, &differences).keep_free(state, &mut segments)?;
         rows.iter_mut().zip(segments).for_each(|(row, (_, segment))| row.segment = segment);
         Ok(joined(rows.iter().map(row_of_seats), " | "))
     }
