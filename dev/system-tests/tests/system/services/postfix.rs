@@ -73,7 +73,7 @@ async fn each_setup_error_is_reported_and_its_emails_arrive_after_the_correction
         (&tls, "smtp://HOST?tls=required", SENDER, "SSL_CERT_FILE"),
         (&tls, "smtps://HOST", SENDER, "needs smtp:// and ?tls=required"),
         (&tls, "smtp://HOST", SENDER, "530 5.7.0 Must issue a STARTTLS"),
-        (&[], "smtp://HOST?tls=required", SENDER, "STARTTLS is not supported"),
+        (&[], "smtp://HOST?tls=required", SENDER, "does not offer STARTTLS"),
         (&[], "smtp://user:password@HOST", SENDER, "the login in --smtp"),
         (&no_relay, "smtp://HOST", SENDER, "454 4.7.1 Relay access denied"),
         (&full_names, "smtp://HOST/shop", SENDER, "504 5.5.2"),

@@ -4,21 +4,19 @@
 //! final. After any other failure the email waits, for an operator if the cause is the shop's setup.
 //!
 //! Once the server has the final dot, it may deliver the email even if its reply takes minutes. So each step gets the
-//! timeout that RFC 5321, section 4.5.3.2, allows. The conversation runs to completion on a separate thread, even if the
-//! caller stops waiting.
+//! timeout that RFC 5321, section 4.5.3.2, allows.
 
 mod conversation;
 mod places;
 mod rejection;
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, LazyLock, Mutex, MutexGuard};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, join};
 use lettre::address::Envelope;
-use tokio::runtime::{Builder, Runtime};
 use tokio::sync::oneshot;
 
 use self::conversation::Server;
@@ -33,16 +31,9 @@ const GREETING_DIVISOR: u32 = 20;
 /// The default number of concurrent connections. At 0.4 s for each email, they send 60 a second.
 pub const SMTP_CONNECTIONS: u16 = 24;
 
-/// The threads of conversations. A new thread for each would cost more than its email. The service's runtime would wait
-/// for its threads at exit, and this one is never shut down.
-static THREADS: LazyLock<Runtime> = LazyLock::new(|| {
-    let threads = Builder::new_current_thread().thread_name("smtp").max_blocking_threads(u16::MAX.into()).build();
-    threads.expect("a runtime without drivers opens no file")
-});
-
 /// An SMTP server.
 pub struct Smtp {
-    server: Arc<Server>,
+    server: Server,
     places: Places,
     /// The last attempt has failed for a reason that concerns all emails.
     is_blocked: AtomicBool,
@@ -70,7 +61,7 @@ impl Smtp {
     /// # Errors
     /// The URL is not one of an SMTP server.
     pub fn with_timeout(url: &str, step: Duration) -> Result<Smtp, SmtpUrlError> {
-        let server = Arc::new(Server::new(url, step).map_err(SmtpUrlError)?);
+        let server = Server::new(url, step).map_err(SmtpUrlError)?;
         Ok(Smtp {
             server,
             places: Places::new(SMTP_CONNECTIONS),
@@ -98,9 +89,7 @@ impl Smtp {
     /// Connects again if the last attempt could not. An email's own retry may be minutes away.
     pub async fn probe(&self) {
         let Some(envelope) = self.unconnected().clone() else { return };
-        let server = self.server.clone();
-        let greets = THREADS.spawn_blocking(move || server.probe(&envelope)).await;
-        if greets.unwrap_or(false) && self.unconnected().take().is_some() {
+        if self.server.probe(&envelope).await && self.unconnected().take().is_some() {
             self.note(&Ok(()));
         }
     }
@@ -110,9 +99,7 @@ impl Smtp {
     /// # Errors
     /// The reason for which an email would wait.
     pub async fn check(&self, sender: &Sender) -> Result<(), DeliveryError> {
-        let (server, envelope) = (self.server.clone(), sender.envelope_to_itself());
-        let checked = THREADS.spawn_blocking(move || server.check(&envelope)).await;
-        checked.unwrap_or_else(|_| Err(DeliveryError::Later("the check was interrupted".into())))
+        self.server.check(&sender.envelope_to_itself()).await
     }
 
     fn unconnected(&self) -> MutexGuard<'_, Option<Envelope>> {
@@ -120,20 +107,18 @@ impl Smtp {
     }
 
     /// Sends an email. Returns `None` if it has to wait for one of the other connections.
-    async fn send_on_thread(&self, email: Email, place: Place<'_>) -> Option<Result<(), DeliveryError>> {
-        let broken = || DeliveryError::Later("the email was not transmitted completely".into());
+    async fn send(&self, email: &Email, place: Place<'_>) -> Option<Result<(), DeliveryError>> {
         let (ready_tx, ready_rx) = oneshot::channel();
-        let (server, envelope) = (self.server.clone(), email.envelope().clone());
-        // The receiver is gone if the service has stopped.
+        let envelope = email.envelope();
+        // The receiver is gone after its timeout.
         let on_ready = || ready_tx.send(()).unwrap_or_default();
-        let conversation = THREADS.spawn_blocking(move || server.send(email.envelope(), email.bytes(), on_ready));
-        let is_rejected = self.watch_greeting(ready_rx, &envelope).await;
-        let result = conversation.await.unwrap_or_else(|_| Err(broken()));
+        let conversation = self.server.send(envelope, email.bytes(), on_ready);
+        let (result, is_rejected) = join(conversation, self.watch_greeting(ready_rx, envelope)).await;
         if matches!(result, Err(DeliveryError::Busy(_))) && place.withhold() {
             return None;
         }
         if is_rejected {
-            self.note_unconnected(&envelope);
+            self.note_unconnected(envelope);
         }
         Some(result)
     }
@@ -177,7 +162,7 @@ impl EmailTransport for Smtp {
         async move {
             loop {
                 let place = self.places.take(email.can_wait).await;
-                if let Some(handed_over) = self.send_on_thread(email.clone(), place).await {
+                if let Some(handed_over) = self.send(email, place).await {
                     self.note(&handed_over);
                     return handed_over;
                 }

@@ -5,10 +5,7 @@
 //! names such a cause wait for an operator. Any other permanent failure may concern one email alone, and is retried.
 //! The codes of a provider's limits count before the words, which may be the same.
 
-use std::error::Error as _;
-use std::io;
-
-use lettre::transport::smtp::Error;
+use mail_send::Error;
 
 use crate::notifications::transport::DeliveryError;
 
@@ -46,24 +43,35 @@ pub(super) enum Step {
 
 /// Classifies a failure.
 pub(super) fn of(error: &Error, step: Step) -> DeliveryError {
-    let cause = crate::client::innermost(error);
-    let Some(code) = error.status() else {
-        return match tls_error(error) {
-            Some(rustls::Error::InvalidCertificate(_)) => DeliveryError::Refused(format!(
-                "the SMTP server: {cause}; it must be valid for the host in --smtp, and SSL_CERT_FILE names a CA of \
-                 your own"
-            )),
-            Some(_) => DeliveryError::Refused(format!(
-                "the SMTP server: TLS has failed: {cause}; a port with STARTTLS needs smtp:// and ?tls=required"
-            )),
-            None if is_timeout(error) => DeliveryError::Later("the SMTP server did not respond in time".into()),
-            None if error.is_client() || error.is_tls() => {
-                DeliveryError::Refused(format!("the SMTP server: {cause}; check `tls=` and the login in --smtp"))
-            }
+    let of_setup = |cause| DeliveryError::Refused(format!("the SMTP server: {cause}; check `tls=` and the login in --smtp"));
+    match error {
+        Error::UnexpectedReply(reply) | Error::AuthenticationFailed(reply) => {
+            let text = match reply.esc {
+                [0, ..] => reply.message.clone(),
+                [class, subject, detail] => format!("{class}.{subject}.{detail} {}", reply.message),
+            };
+            of_reply(reply.code, &text, step)
+        }
+        Error::Tls(cause) => of_tls(cause),
+        Error::Io(cause) => match cause.get_ref().and_then(|inner| inner.downcast_ref()) {
+            Some(cause) => of_tls(cause),
             None => DeliveryError::Later(format!("the SMTP server: {cause}")),
-        };
-    };
-    of_reply(code.into(), &reply_text(error), step)
+        },
+        Error::Timeout => DeliveryError::Later("the SMTP server did not respond in time".into()),
+        Error::UnparseableReply => DeliveryError::Later("the SMTP server: its reply is missing or malformed".into()),
+        Error::MissingStartTls => of_setup("it does not offer STARTTLS".to_string()),
+        Error::UnsupportedAuthMechanism => of_setup("it offers no login by PLAIN or LOGIN".to_string()),
+        _ => of_setup(error.to_string()),
+    }
+}
+
+fn of_tls(cause: &rustls::Error) -> DeliveryError {
+    DeliveryError::Refused(match cause {
+        rustls::Error::InvalidCertificate(_) => format!(
+            "the SMTP server: {cause}; it must be valid for the host in --smtp, and SSL_CERT_FILE names a CA of your own"
+        ),
+        _ => format!("the SMTP server: TLS has failed: {cause}; a port with STARTTLS needs smtp:// and ?tls=required"),
+    })
 }
 
 fn of_reply(code: u16, reply: &str, step: Step) -> DeliveryError {
@@ -87,10 +95,6 @@ fn of_reply(code: u16, reply: &str, step: Step) -> DeliveryError {
     } else {
         DeliveryError::Rejected(in_words())
     }
-}
-
-fn reply_text(error: &Error) -> String {
-    error.source().map(ToString::to_string).unwrap_or_default()
 }
 
 /// Describes a reply without its text, which may be about the recipient.
@@ -126,20 +130,6 @@ fn enhanced_code(response: &str) -> Option<String> {
         parts.len() == 3 && parts.iter().all(|part| part.len() <= 3 && part.parse::<u16>().is_ok())
     };
     response.split_whitespace().find(is_code).map(str::to_string)
-}
-
-fn io_error(error: &Error) -> Option<&io::Error> {
-    std::iter::successors(error.source(), |cause| (*cause).source()).find_map(|cause| cause.downcast_ref())
-}
-
-/// Returns whether an error is a timeout. A socket read timeout surfaces as `WouldBlock`.
-fn is_timeout(error: &Error) -> bool {
-    error.is_timeout() || io_error(error).is_some_and(|error| error.kind() == io::ErrorKind::WouldBlock)
-}
-
-/// Returns the cause of a failed handshake, which lettre reports as an error of the network.
-fn tls_error(error: &Error) -> Option<&rustls::Error> {
-    io_error(error)?.get_ref()?.downcast_ref()
 }
 
 #[cfg(test)]
