@@ -77,6 +77,8 @@ export interface OrderCreated {
   expiresAt: string;
   /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
+  /** In `order:created`, whether the ledger has placed the order for a party on a waiting list. */
+  fromWaitingList?: boolean;
   /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
@@ -142,6 +144,8 @@ export interface OrderCancelled {
   expiresAt: string;
   /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
+  /** In `order:created`, whether the ledger has placed the order for a party on a waiting list. */
+  fromWaitingList?: boolean;
   /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
@@ -244,6 +248,8 @@ export interface OrderUpdated {
   expiresAt: string;
   /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
+  /** In `order:created`, whether the ledger has placed the order for a party on a waiting list. */
+  fromWaitingList?: boolean;
   /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
@@ -309,6 +315,8 @@ export interface OrderCompleted {
   expiresAt: string;
   /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
+  /** In `order:created`, whether the ledger has placed the order for a party on a waiting list. */
+  fromWaitingList?: boolean;
   /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
@@ -374,6 +382,8 @@ export interface OrderReinstated {
   expiresAt: string;
   /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
+  /** In `order:created`, whether the ledger has placed the order for a party on a waiting list. */
+  fromWaitingList?: boolean;
   /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
@@ -696,6 +706,8 @@ export interface OrderRefunded {
   expiresAt: string;
   /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
+  /** In `order:created`, whether the ledger has placed the order for a party on a waiting list. */
+  fromWaitingList?: boolean;
   /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;
@@ -1454,6 +1466,8 @@ export interface OrderExchanged {
   expiresAt: string;
   /** The organiser's own id of the order, if they have given one. */
   externalId?: string;
+  /** In `order:created`, whether the ledger has placed the order for a party on a waiting list. */
+  fromWaitingList?: boolean;
   /** Present and true if staff have placed the order as a hold. */
   hold?: boolean;
   id: string;

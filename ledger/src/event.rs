@@ -152,6 +152,10 @@ pub enum More {
         season: crate::id::SeasonId,
         more: Box<More>,
     },
+    /// The fields of `order:created`. Since version 12 of the cluster.
+    Lock {
+        from_waiting_list: bool,
+    },
 }
 
 /// What has happened to a user's payouts or bank account, or to their loose tickets.

@@ -376,6 +376,8 @@ features! {
     OrganiserIndexes = 12,
     /// A standing category is a slot with a time of entry, and a named price is for a set of tickets.
     TimedEntry = 12,
+    /// The event of a new lock says whether it comes from a waiting list.
+    LockOrigins = 12,
 }
 
 impl Feature {

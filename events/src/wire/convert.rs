@@ -220,6 +220,7 @@ impl Body {
             (Body::Order(body), More::Order { refunded_minor }) => {
                 body.refunded = given_back(*refunded_minor, body.currency);
             }
+            (Body::Order(body), More::Lock { from_waiting_list }) => body.from_waiting_list = Some(*from_waiting_list),
             (Body::Order(body), More::IssuedOrder { refunded_minor, issued }) => {
                 body.refunded = given_back(*refunded_minor, body.currency);
                 body.method = Some(issued.method.into());
@@ -332,6 +333,7 @@ fn order_body(
         refund: None,
         method: None,
         hold: None,
+        from_waiting_list: None,
         silent: None,
         external_id: None,
         bank_transfer: None,

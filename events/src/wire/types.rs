@@ -152,6 +152,8 @@ pub struct Order {
     pub refund: Option<super::refunds::NamedRefund>,
     /// Present and true if staff have placed the order as a hold.
     pub hold: Option<bool>,
+    /// In `order:created`, whether the ledger has placed the order for a party on a waiting list.
+    pub from_waiting_list: Option<bool>,
     /// Present and true if an import has made the change, and the buyer is not told of it.
     pub silent: Option<bool>,
     /// The organiser's own id of the order, if they have given one.

@@ -184,6 +184,8 @@ pub(crate) struct Entry<'a, S> {
     pub reader: Option<(Option<UserId>, Language)>,
     /// Whether the events of orders and refunds ask for no email. Only an import sets it.
     pub is_silent: bool,
+    /// Whether a new lock is for a party on a waiting list.
+    pub is_serving: bool,
     /// The sold orders that have changed, and whose sellers' balances have not followed yet.
     pub touched: BTreeSet<OrderId>,
     /// The orders whose answers have to be counted again.
@@ -209,6 +211,7 @@ impl<'a, S: Write> Entry<'a, S> {
             expected: None,
             reader: None,
             is_silent: false,
+            is_serving: false,
             touched: BTreeSet::new(),
             recounted: BTreeSet::new(),
             taken_tickets: None,

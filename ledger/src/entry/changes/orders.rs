@@ -41,7 +41,11 @@ impl<S: Write> Entry<'_, S> {
         self.follow_season(id, &mut order, &SeasonRows::default())?;
         self.insert_deadline(order.deadline_ms, id.0)?;
         self.meta().orders += 1;
-        let created = order_event(EventType::OrderCreated, id, &order);
+        let more = match self.has(Feature::LockOrigins) {
+            true => More::Lock { from_waiting_list: self.is_serving },
+            false => More::Order { refunded_minor: 0 },
+        };
+        let created = order_event_with(EventType::OrderCreated, id, &order, more);
         self.emit_order(created, &mut order)?;
         self.state.insert(Table::Orders, id.as_bytes(), &order)
     }

@@ -186,7 +186,10 @@ impl<S: Write> Entry<'_, S> {
         let access = PriceAccess::Buyer { now_ms, code: None };
         let checked = self.check_on_sale(show, user).and_then(|()| self.check_days_ahead(id));
         let checked = checked.and_then(|()| self.check_prices(id, &prices, access, None));
-        match settle(checked.and_then(|()| self.lock_parties(user, show, &[(id, prices)], None, ttl_ms)))? {
+        self.is_serving = true;
+        let locked = checked.and_then(|()| self.lock_parties(user, show, &[(id, prices)], None, ttl_ms));
+        self.is_serving = false;
+        match settle(locked)? {
             Ok(Reply::Order { order, .. }) => self.state.mark(Table::WaitingListOrders, order.as_bytes()),
             _ => Ok(()),
         }

@@ -311,6 +311,7 @@ impl Names {
                 let unpaid = if *is_unpaid { ", unpaid" } else { "" };
                 format!("{unpaid}{}", if *undoes_import { ", undoes an import" } else { "" })
             }
+            (More::Lock { from_waiting_list: true }, _) => ", from the waiting list".into(),
             (More::RefundRequest { asked_ms, answer, .. }, _) => asked(*asked_ms, answer),
             (More::Payment { refunded_minor, refund, dispute, fault }, EventBody::Payment { currency, .. }) => {
                 trouble(*refunded_minor, *currency, refund, *dispute, fault)

@@ -30,17 +30,26 @@ fn lock_end_ms(mailer: &Mailer, received: &Received) -> Option<u64> {
 /// page.
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let Some(end_ms) = lock_end_ms(mailer, received) else { return Ok(()) };
-    let id = OrderId(about.entity);
-    // The origin never changes, so any state that has the order will do.
-    let origin = match mailer.api.get::<OrderView>(&format!("/api/services/orders/{id}?consistency=stale")).await {
-        Ok(origin) => Some(origin),
-        Err(_) => read_order(&mailer.api, id).await?,
-    };
-    if !origin.is_some_and(|origin| origin.from_waiting_list) {
+    if !is_from_waiting_list(mailer, received).await? {
         return Ok(());
     }
-    let Some(order) = Order::read_live(&mailer.api, id).await? else { return Ok(()) };
+    let Some(order) = Order::read_live(&mailer.api, OrderId(about.entity)).await? else { return Ok(()) };
     mailer.locale(&order.language).await?.scope(tell_turn(mailer, about, order, end_ms)).await
+}
+
+/// Reads the order if its event is older than version 12 of the cluster.
+async fn is_from_waiting_list(mailer: &Mailer, received: &Received) -> Result<bool, HandlerError> {
+    let Body::Order(order) = &received.message.body else { return Ok(false) };
+    if let Some(known) = order.from_waiting_list {
+        return Ok(known);
+    }
+    // The origin never changes, so any state that has the order will do.
+    let view = match mailer.api.get::<OrderView>(&format!("/api/services/orders/{}?consistency=stale", order.id)).await
+    {
+        Ok(view) => Some(view),
+        Err(_) => read_order(&mailer.api, order.id).await?,
+    };
+    Ok(view.is_some_and(|view| view.from_waiting_list))
 }
 
 async fn tell_turn(mailer: &Mailer, about: About<'_>, order: Order, end_ms: u64) -> Result<(), HandlerError> {

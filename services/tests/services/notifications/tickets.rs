@@ -184,6 +184,11 @@ async fn a_party_from_a_waiting_list_is_told_once_that_it_is_their_turn() {
     let routes = Routes::with_buyer("Floor");
     routes.change(order_path(), json!({ "fromWaitingList": true }));
     assert_eq!(sent_for(&routes, &locked()).await.names(), [format!("turn.{}.0", order())]);
+    // An event that names the origin decides without the order.
+    for from_waiting_list in [true, false] {
+        let event = Event { more: More::Lock { from_waiting_list }, ..locked() };
+        assert_eq!(sent_for(&routes, &event).await.names().len(), usize::from(from_waiting_list));
+    }
 }
 
 #[tokio::test(start_paused = true)]

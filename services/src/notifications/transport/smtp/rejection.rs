@@ -43,7 +43,8 @@ pub(super) enum Step {
 
 /// Classifies a failure.
 pub(super) fn of(error: &Error, step: Step) -> DeliveryError {
-    let of_setup = |cause| DeliveryError::Refused(format!("the SMTP server: {cause}; check `tls=` and the login in --smtp"));
+    let of_setup =
+        |cause| DeliveryError::Refused(format!("the SMTP server: {cause}; check `tls=` and the login in --smtp"));
     match error {
         Error::UnexpectedReply(reply) | Error::AuthenticationFailed(reply) => {
             let text = match reply.esc {
