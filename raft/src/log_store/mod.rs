@@ -20,7 +20,7 @@ use self::chain::Purged;
 use self::open::OpenedLog;
 use self::recent::Recent;
 use self::watermark::{OpenWatermark, Watermark};
-use self::writer::{Op, QUEUE_OPS_MAX, Writer};
+use self::writer::{Op, QUEUE_OPS_MAX, Queued, Writer};
 use crate::disk::{Disk, SharedDisk, Watchdog};
 use crate::engine::SharedEngine;
 use crate::entry_timing::Stages;
@@ -95,7 +95,7 @@ impl Shared {
 #[derive(Clone)]
 pub struct LogStore {
     shared: Arc<Shared>,
-    queue: mpsc::Sender<Op>,
+    queue: mpsc::Sender<Queued>,
     synced_end: WatchReceiver<u64>,
 }
 
@@ -147,7 +147,7 @@ impl LogStore {
         fatal: Fatal,
         watchdog: Watchdog,
         durable_end: DurableEnd,
-    ) -> (LogStore, mpsc::Receiver<Op>) {
+    ) -> (LogStore, mpsc::Receiver<Queued>) {
         let (synced_end, synced_end_seen) = watch_channel(found.end());
         let held = CachedLog {
             vote: found.vote,
@@ -255,7 +255,8 @@ impl LogStore {
     /// Sends an operation to the writer; waits while its queue is full.
     async fn send(&self, op: Op) -> io::Result<()> {
         self.shared.fatal.check()?;
-        self.queue.send(op).await.map_err(|_| closed())
+        let committed = self.shared.held().committed;
+        self.queue.send((committed, op)).await.map_err(|_| closed())
     }
 
     /// Sends an operation and waits until it is done.
@@ -289,7 +290,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         self.shared.held().committed = committed;
-        self.send(Op::Committed(committed)).await
+        self.shared.fatal.check()?;
+        Ok(())
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {

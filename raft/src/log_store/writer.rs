@@ -53,11 +53,14 @@ pub type Done = oneshot::Sender<io::Result<()>>;
 pub enum Op {
     Append { entries: Vec<Entry>, flushed: IOFlushed<TypeConfig> },
     Vote { vote: Vote, done: Done },
-    Committed(Option<LogId>),
     Truncate { end: u64, done: Done },
     Purge { log_id: LogId },
     Close { done: Done },
 }
+
+/// An operation, after the committed position at the time it was queued. Nobody relies on that position, because a lost
+/// one is determined again. So it has no write of its own, and does not wake the writer.
+pub type Queued = (Option<LogId>, Op);
 
 /// A notification for a durable batch.
 enum Callback {
@@ -89,12 +92,17 @@ struct Gathered {
     end: Option<u64>,
 }
 
+fn put(key: &'static [u8], row: Bytes) -> TableChange {
+    TableChange::Put { table: RECORDS, key: Bytes::from_static(key), row }
+}
+
 pub struct Writer {
     shared: Arc<Shared>,
     /// The chain's value at the last entry given to the database.
     chain: u32,
-    /// The committed position, if the database does not have it yet. The next write includes it.
-    committed: Option<TableChange>,
+    /// The committed position of the last operation, and the one that was last given to the database.
+    committed: Option<LogId>,
+    committed_written: Option<LogId>,
     watermark: Arc<Mutex<OpenWatermark>>,
     watermark_written: InstantOf<TypeConfig>,
     /// Closes when another thread has written the watermark.
@@ -104,15 +112,18 @@ pub struct Writer {
 impl Writer {
     pub fn new(shared: Arc<Shared>, chain: u32, watermark: OpenWatermark) -> Writer {
         let watermark = Arc::new(Mutex::new(watermark));
-        Writer { shared, chain, committed: None, watermark, watermark_written: TypeConfig::now(), raising: None }
+        let committed = shared.held().committed;
+        let watermark_written = TypeConfig::now();
+        Writer { shared, chain, committed, committed_written: committed, watermark, watermark_written, raising: None }
     }
 
     /// Runs until the writer is closed or all handles to the log are dropped.
-    pub async fn run(mut self, mut queue: mpsc::Receiver<Op>) {
+    pub async fn run(mut self, mut queue: mpsc::Receiver<Queued>) {
         let mut ops = Vec::with_capacity(BATCH_OPS_MAX);
         while queue.recv_many(&mut ops, BATCH_OPS_MAX).await > 0 {
             let mut gathered = Gathered::default();
-            for op in ops.drain(..) {
+            for (committed, op) in ops.drain(..) {
+                self.committed = committed;
                 match op {
                     Op::Truncate { end, done } => {
                         self.write(std::mem::take(&mut gathered)).await;
@@ -126,7 +137,7 @@ impl Writer {
                         let _ = self.attempt(|writer| writer.purge(log_id));
                     }
                     Op::Close { done } => {
-                        gathered.batch.extend(self.committed.take());
+                        gathered.batch.extend(self.committed_change());
                         self.write(std::mem::take(&mut gathered)).await;
                         self.finish_raising().await;
                         let result = self.attempt(Writer::advance_watermark);
@@ -157,8 +168,6 @@ impl Writer {
     }
 
     fn gather(&mut self, op: Op, gathered: &mut Gathered) {
-        let put =
-            |key: &'static [u8], row: Bytes| TableChange::Put { table: RECORDS, key: Bytes::from_static(key), row };
         match op {
             Op::Append { entries, flushed } => {
                 for entry in &entries {
@@ -184,15 +193,17 @@ impl Writer {
                 }
                 gathered.callbacks.push(Callback::Done(done));
             }
-            // Nobody relies on the committed position, so it needs no separate write. A lost one is determined again.
-            Op::Committed(committed) => {
-                self.committed = Some(match committed {
-                    Some(committed) => put(COMMITTED, format::encode(&LogIdRecord::from(committed))),
-                    None => TableChange::Delete { table: RECORDS, key: Bytes::from_static(COMMITTED) },
-                });
-            }
             Op::Truncate { .. } | Op::Purge { .. } | Op::Close { .. } => unreachable!("written by themselves"),
         }
+    }
+
+    /// Returns the change of the committed position since the last call, if there is one.
+    fn committed_change(&mut self) -> Option<TableChange> {
+        let is_new = std::mem::replace(&mut self.committed_written, self.committed) != self.committed;
+        is_new.then(|| match self.committed {
+            Some(committed) => put(COMMITTED, format::encode(&LogIdRecord::from(committed))),
+            None => TableChange::Delete { table: RECORDS, key: Bytes::from_static(COMMITTED) },
+        })
     }
 
     async fn write(&mut self, gathered: Gathered) {
@@ -200,7 +211,7 @@ impl Writer {
         if batch.is_empty() && callbacks.is_empty() {
             return;
         }
-        batch.extend(self.committed.take());
+        batch.extend(self.committed_change());
         let synced = synced && !at_work(Bug::AcknowledgeBeforeSync);
         let durability = if synced { Durability::Synced } else { Durability::Unsynced };
         let _watched = self.shared.watchdog.watch(Purpose::Log, "writing the log");
@@ -296,7 +307,7 @@ impl Writer {
         };
         let batch = vec![
             TableChange::DeleteRange { table: ENTRIES, from: chain::entry_key(0), to: chain::entry_key(next) },
-            TableChange::Put { table: RECORDS, key: Bytes::from_static(PURGED), row: format::encode(&purged) },
+            put(PURGED, format::encode(&purged)),
         ];
         reach(Point::BeforePurge);
         // Another thread may read the log's new first entry as soon as the one before it is gone, and then needs this.
