@@ -88,6 +88,8 @@ pub struct Links {
     pub snapshot_failures: TransferFailures,
     pub pace: Pace,
     pub elections: Elections,
+    /// Whether proposals wait for an entry in flight, so that another one follows its commit at once.
+    pub expects_entry: AtomicBool,
     /// Whether a member has reported that this node was removed.
     removed: AtomicBool,
 }
@@ -121,6 +123,7 @@ impl Links {
             snapshot_failures: TransferFailures::default(),
             pace: Pace::default(),
             elections: Elections::default(),
+            expects_entry: AtomicBool::new(false),
             removed: AtomicBool::new(false),
         }
     }

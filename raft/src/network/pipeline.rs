@@ -2,8 +2,12 @@
 //!
 //! A request of openraft is sent in frames of the link's [size](super::pace), and an entry that exceeds it in
 //! [pieces](super::pieces). The timeout runs from the last response, so it ends only a transfer without progress.
+//!
+//! After each commit, openraft sends an append without entries to announce it. That one is left out if proposals are
+//! waiting, because their entry follows at once and carries the commit too. If none comes, the next heartbeat does.
 
 use std::collections::VecDeque;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
@@ -116,6 +120,7 @@ where
                 }
             }
             match self.step(has_room).await? {
+                Step::Send(request) if self.is_superseded(&request) => {}
                 Step::Send(request) => {
                     // openraft repeats a whole request after a failure, although a part of it may have arrived.
                     let matched = self.peer.links.floors.matched(self.peer.target, request.vote.leader_id.term);
@@ -130,6 +135,12 @@ where
                 }
             }
         }
+    }
+
+    /// Returns whether a request only announces a commit that the next entry will carry. It needs no response of its
+    /// own, because openraft matches responses by their log ids. A stream's first request may be a probe or a heartbeat.
+    fn is_superseded(&self, request: &AppendEntriesRequest<TypeConfig>) -> bool {
+        request.entries.is_empty() && self.session.is_some() && self.peer.links.expects_entry.load(Ordering::Relaxed)
     }
 
     async fn step(&mut self, has_room: bool) -> Option<Step> {

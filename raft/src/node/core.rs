@@ -300,6 +300,10 @@ impl Replicator for Core {
         self.links.version()
     }
 
+    fn note_backlog(&self, waits: bool) {
+        self.links.expects_entry.store(waits, Ordering::Relaxed);
+    }
+
     async fn write(&self, payload: Payload) -> Attempt<Applied> {
         if self.is_rolled_back() {
             return Attempt::NotProposed;

@@ -79,6 +79,9 @@ pub trait Replicator: Send + Sync + 'static {
         FIRST
     }
 
+    /// Records whether proposals wait for a batch in flight.
+    fn note_backlog(&self, _waits: bool) {}
+
     /// Writes one entry and waits until it is applied.
     fn write(&self, payload: Payload) -> impl Future<Output = Attempt<Applied>> + Send;
 
@@ -234,7 +237,9 @@ async fn run<C: Replicator>(
             tokio::task::yield_now().await;
         }
         let forwards = matches!(replicator.leader(), Leader::Other(..));
-        if in_flight.is_full(forwards, settings.batches_in_flight_max) {
+        let is_full = in_flight.is_full(forwards, settings.batches_in_flight_max);
+        replicator.note_backlog(is_full);
+        if is_full {
             tokio::select! {
                 biased;
                 _ = stop.wait() => break,

@@ -1,4 +1,6 @@
 use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
@@ -103,6 +105,28 @@ async fn proposals_at_all_nodes_share_entries_and_get_their_own_answers() {
     assert!(in_doubt < 300, "the leader hardly changes that often");
     let entries = cluster.node(0).status().last_log_index - before;
     assert!(entries < 300, "{entries} entries for 600 proposals");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_commit_travels_with_the_next_entry_and_the_last_one_alone() {
+    let (network, settings) = (FilteredNetwork::default(), Settings { entry_commands_max: 1, ..quick() });
+    let cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), settings).await;
+    let (leader, follower) = (cluster.node(cluster.leader().await), cluster.node(cluster.follower().await));
+    let first = put(leader, "anna").await.index;
+    follower.applied_beyond(first - 1).await;
+    let (id, appends) = (follower.status().node_id, Arc::new(AtomicUsize::new(0)));
+    let counted = appends.clone();
+    network.filter(move |request| match request.lane {
+        Lane::Control => Fate::Waits(Box::pin(std::future::pending())),
+        lane => {
+            counted.fetch_add(usize::from(request.to == id && lane == Lane::Log), Ordering::Relaxed);
+            Fate::Waits(Box::pin(tokio::time::sleep(Duration::from_millis(1))))
+        }
+    });
+    let names: Vec<String> = (0..20).map(|n| format!("user-{n}")).collect();
+    futures_util::future::join_all(names.iter().map(|name| put(leader, name))).await;
+    assert_eq!(follower.applied_beyond(first + 19).await, first + 20, "without a heartbeat");
+    assert_eq!(appends.load(Ordering::Relaxed), 21);
 }
 
 #[tokio::test(start_paused = true)]
