@@ -9,6 +9,8 @@ use crate::app::App;
 
 /// The interval between two signals for the same open payments, if nothing else happens.
 const SIGNAL_INTERVAL: Duration = Duration::from_millis(500);
+/// The time for which a follower ignores new entries, so that not each of them wakes a thread for nothing.
+const FOLLOWER_REST: Duration = Duration::from_millis(50);
 
 impl App {
     /// Resolves when this node is the leader, payments are open, and either it has applied entries beyond `seen` or the
@@ -17,14 +19,17 @@ impl App {
         loop {
             let status = self.node.status();
             let applied = status.applied_index;
-            if status.leader == Some(status.node_id) && self.has_open_payments().await {
+            let leads = status.leader == Some(status.node_id);
+            if leads && self.has_open_payments().await {
                 if applied == seen {
                     let _ = timeout(SIGNAL_INTERVAL, self.node.applied_beyond(applied)).await;
                 }
                 return self.node.status().applied_index;
             }
             // A node may learn that it is the leader only after it has applied its last entry.
-            let _ = timeout(SIGNAL_INTERVAL, self.node.applied_beyond(applied)).await;
+            if timeout(SIGNAL_INTERVAL, self.node.applied_beyond(applied)).await.is_ok() && !leads {
+                tokio::time::sleep(FOLLOWER_REST).await;
+            }
         }
     }
 
