@@ -54,7 +54,7 @@ const HEAD_BYTES_MAX: usize = 32 << 10;
 /// nothing.
 const COMPRESSED_BYTES_MIN: u64 = 1_400;
 /// The fastest level of gzip that builds its own Huffman codes. Level 1 does not, and makes much larger responses.
-const GZIP_LEVEL: CompressionLevel = CompressionLevel::Precise(2);
+pub const GZIP_LEVEL: u32 = 2;
 /// Maximum number of requests in progress on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 100;
 /// The timeout for a TLS handshake.
@@ -145,7 +145,8 @@ pub fn compressing(router: Router) -> Router {
     let is_untagged =
         |_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions| !headers.contains_key(header::ETAG);
     let predicate = DefaultPredicate::new().and(SizeAbove::new(COMPRESSED_BYTES_MIN)).and(is_untagged);
-    let compression = CompressionLayer::new().gzip(true).quality(GZIP_LEVEL).compress_when(predicate);
+    let level = CompressionLevel::Precise(GZIP_LEVEL.cast_signed());
+    let compression = CompressionLayer::new().gzip(true).quality(level).compress_when(predicate);
     router.layer((MapRequestLayer::new(accepting_identity), compression))
 }
 

@@ -69,9 +69,8 @@ pub struct ApiResponse {
 }
 
 impl ApiResponse {
-    /// Parses the body as `T`. Any other shape is a bug in this service, and is shown as one.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, PageError> {
-        serde_json::from_slice(&self.body).map_err(unparsed)
+        parse(&self.body)
     }
 
     pub fn bytes(&self) -> &Bytes {
@@ -93,6 +92,13 @@ impl ApiResponse {
     pub fn next_cursor(&self) -> Option<String> {
         self.headers.get(NEXT_CURSOR)?.to_str().ok().map(str::to_string)
     }
+}
+
+/// Parses a response's body as `T`. Any other shape is a bug in this service, and is shown as one.
+pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, PageError> {
+    // Checking all of it at once is cheaper than checking each string.
+    let text = str::from_utf8(body).map_err(serde::de::Error::custom);
+    text.and_then(serde_json::from_str).map_err(unparsed)
 }
 
 /// Reports a response that cannot be parsed. It is not generic, so it is compiled once.

@@ -23,6 +23,7 @@ pub mod reminders;
 mod rights;
 pub mod routes;
 pub mod script_texts;
+pub mod shared_html;
 mod shared_reads;
 pub mod shown;
 pub mod state;

@@ -1,7 +1,8 @@
 //! The price classes of a seat map. Each has a colour and a shape, so that nobody depends on the colour alone.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
+use super::plan::Part;
 use crate::ui::money;
 use crate::ui::views::{Category, Show};
 
@@ -22,6 +23,7 @@ const RESTRICTED: [&str; 6] =
     ["restricted", "obstructed", "limited view", "partial view", "eingeschränkt", "visibilidad reducida"];
 
 /// One line of the legend.
+#[derive(Hash)]
 pub struct Swatch {
     pub name: String,
     pub price: String,
@@ -35,6 +37,7 @@ pub struct Swatch {
 }
 
 /// Seats at one price.
+#[derive(Hash)]
 pub struct PriceClass {
     /// Its position in the legend.
     pub swatch: usize,
@@ -46,10 +49,10 @@ pub struct PriceClass {
     pub minor: u64,
 }
 
-#[derive(Default)]
+#[derive(Default, Hash)]
 pub struct Legend {
     pub swatches: Vec<Swatch>,
-    classes: HashMap<String, PriceClass>,
+    classes: BTreeMap<String, PriceClass>,
 }
 
 impl Legend {
@@ -129,6 +132,13 @@ impl Legend {
             is_wheelchair: holdfast_model::display::names_wheelchair_spaces(name),
             is_restricted: has(&RESTRICTED),
         });
+    }
+
+    /// Returns the swatches of the seats on a page, with their positions.
+    pub fn swatches_on(&self, part: &Part) -> Vec<(usize, &Swatch)> {
+        let classes = part.blocks().filter_map(|block| self.classes.get(&block.segment.category_id));
+        let used: BTreeSet<usize> = classes.map(|class| class.swatch).collect();
+        used.into_iter().map(|at| (at, &self.swatches[at])).collect()
     }
 
     /// Returns a class with its swatch. `None` for a category that was added after the show was read.

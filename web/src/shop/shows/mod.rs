@@ -5,7 +5,7 @@
 
 pub mod code;
 pub mod dates;
-mod drawn_seats;
+mod drawing;
 pub mod groups;
 mod heading;
 mod held;

@@ -1,5 +1,8 @@
 //! The seats of a seat map in pixels, page by page. [`Layout`] decides where they are.
 
+use std::hash::{Hash, Hasher};
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use holdfast_intake::plan::Front;
 use holdfast_intake::plan::layout::{Bounds, Layout, Line};
 use holdfast_ledger::entities::Point;
@@ -21,6 +24,8 @@ const WIDTH_MIN: i32 = 320;
 /// The most seats on one page, and the segments of a row that are kept together on one.
 const PART_SEATS_MAX: usize = 1_200;
 const LINE_SEATS_MAX: usize = 256;
+
+static PARTS_SO_FAR: AtomicU64 = AtomicU64::new(0);
 
 /// Physically adjacent seats, as the API returns them.
 #[derive(Default, Deserialize)]
@@ -67,6 +72,8 @@ pub struct Section {
 /// The seats on one page.
 #[derive(Default)]
 pub struct Part {
+    /// No other part of this process has it.
+    number: u64,
     pub sections: Vec<Section>,
     pub width: i32,
     pub height: i32,
@@ -76,6 +83,13 @@ pub struct Part {
     pub fingerprint: String,
     /// `1` for each free seat and `0` for each other, in the order of the drawing.
     pub free: String,
+}
+
+/// A part never changes, so its number stands for all of its seats.
+impl Hash for Part {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.number.hash(hasher);
+    }
 }
 
 /// Adjacent seats in a row.
@@ -195,6 +209,7 @@ impl Part {
             y: pixels(point.y - bounds.min.y) + TOP,
         };
         let mut part = Part {
+            number: PARTS_SO_FAR.fetch_add(1, Ordering::Relaxed),
             width: (pixels(bounds.max.x - bounds.min.x) + PITCH + 2 * MARGIN).max(WIDTH_MIN),
             height: corner(bounds.max).y + PITCH + BOTTOM,
             ..Part::default()

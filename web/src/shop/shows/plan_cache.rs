@@ -3,13 +3,14 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use holdfast_ledger::id::{SeasonId, ShowId};
 use holdfast_model::seasons::SeasonView;
 use holdfast_model::seat_maps::MapView;
 use serde::Deserialize;
 
 use super::plan::{Plan, Segment};
-use crate::client::api::{Api, encoded, query};
+use crate::client::api::{Api, encoded, parse, query};
 use crate::client::error::PageError;
 use crate::ui::cache::{Cached, KeyedCache};
 use crate::ui::visit::Visit;
@@ -62,7 +63,7 @@ pub struct ClassStock {
 
 #[derive(Default)]
 pub struct PlanCache {
-    plans: KeyedCache<Plan, ENTRIES_MAX>,
+    plans: KeyedCache<(Source, Arc<Plan>), ENTRIES_MAX>,
     sections: KeyedCache<Vec<SectionStock>, ENTRIES_MAX>,
     venues: KeyedCache<MapView, ENTRIES_MAX>,
 }
@@ -70,17 +71,25 @@ pub struct PlanCache {
 impl PlanCache {
     /// Returns the seats of a section, or all of a small show. `api` is an anonymous client.
     pub async fn plan(&self, api: &Api, seating: Seating, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
-        self.plan_entry(seating, section).get(|_| read_plan(api, seating, section)).await
+        let read = |last: Option<Arc<(Source, Arc<Plan>)>>| async move {
+            let source = Source::read(api, seating, section).await?;
+            // An unchanged plan keeps its drawing.
+            let plan = match last.filter(|last| last.0 == source) {
+                Some(last) => last.1.clone(),
+                None => Arc::new(source.plan()?),
+            };
+            Ok((source, plan))
+        };
+        Ok(self.plan_entry(seating, section).get(read).await?.1.clone())
     }
 
     /// Like [`PlanCache::plan`], from a read that begins after this call. Concurrent callers share that read.
     pub async fn fresh_plan(&self, api: &Api, seating: Seating, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
-        let entry = self.plan_entry(seating, section);
-        entry.expire().await;
-        entry.get(|_| read_plan(api, seating, section)).await
+        self.plan_entry(seating, section).expire().await;
+        self.plan(api, seating, section).await
     }
 
-    fn plan_entry(&self, seating: Seating, section: Option<&str>) -> Arc<Cached<Plan>> {
+    fn plan_entry(&self, seating: Seating, section: Option<&str>) -> Arc<Cached<(Source, Arc<Plan>)>> {
         self.plans.entry(&format!("{} {section:?}", seating.route()))
     }
 
@@ -100,20 +109,41 @@ impl PlanCache {
     }
 }
 
-pub async fn read_plan(api: &Api, seating: Seating, section: Option<&str>) -> Result<Plan, PageError> {
-    let (mut segments, mut cursor) = (Vec::<Segment>::new(), String::new());
-    // The empty name is a section too, so `query` cannot write it.
-    let filter = section.map(|name| format!("&section={}", encoded(name))).unwrap_or_default();
-    for _ in 0..if section.is_some() { SECTION_PAGES_MAX } else { WHOLE_PAGES_MAX } {
-        let asked = query(&[("limit", "100"), ("cursor", &cursor)]);
-        let response = api.get(format!("{}/seats{asked}{filter}", seating.route())).uncounted().send().await?;
-        segments.append(&mut response.json()?);
-        let Some(next) = response.next_cursor() else { break };
-        cursor = next;
+/// What the API says about a plan.
+#[derive(PartialEq)]
+struct Source {
+    /// Each has a list of segments.
+    bodies: Vec<Bytes>,
+    is_section_of_arena: bool,
+}
+
+impl Source {
+    async fn read(api: &Api, seating: Seating, section: Option<&str>) -> Result<Source, PageError> {
+        let (mut bodies, mut cursor) = (Vec::new(), String::new());
+        // The empty name is a section too, so `query` cannot write it.
+        let filter = section.map(|name| format!("&section={}", encoded(name))).unwrap_or_default();
+        for _ in 0..if section.is_some() { SECTION_PAGES_MAX } else { WHOLE_PAGES_MAX } {
+            let asked = query(&[("limit", "100"), ("cursor", &cursor)]);
+            let response = api.get(format!("{}/seats{asked}{filter}", seating.route())).uncounted().send().await?;
+            bodies.push(response.bytes().clone());
+            let Some(next) = response.next_cursor() else { break };
+            cursor = next;
+        }
+        Ok(Source { bodies, is_section_of_arena: section.is_some() && seating.venue(api).await?.surrounds_front })
     }
-    let has_positions = segments.iter().flat_map(|segment| &segment.seats).all(|seat| seat.position.is_some());
-    let is_of_arena = section.is_some() && has_positions && seating.venue(api).await?.surrounds_front;
-    Ok(if is_of_arena { Plan::facing_field(segments) } else { Plan::new(segments, true) })
+
+    fn plan(&self) -> Result<Plan, PageError> {
+        let mut segments = Vec::<Segment>::new();
+        for body in &self.bodies {
+            segments.append(&mut parse(body)?);
+        }
+        let has_positions = segments.iter().flat_map(|segment| &segment.seats).all(|seat| seat.position.is_some());
+        Ok(if self.is_section_of_arena && has_positions { Plan::facing_field(segments) } else { Plan::new(segments, true) })
+    }
+}
+
+pub async fn read_plan(api: &Api, seating: Seating, section: Option<&str>) -> Result<Plan, PageError> {
+    Source::read(api, seating, section).await?.plan()
 }
 
 pub async fn read_sections(api: &Api, seating: Seating) -> Result<Vec<SectionStock>, PageError> {

@@ -15,6 +15,7 @@ use crate::ui::visit::Visit;
 /// The parameter and the field that say that staff choose on the map.
 const ON_MAP: &str = "seats";
 
+#[derive(Hash)]
 pub struct StaffSeats {
     /// The tickets of the seats that are kept back.
     kept: BTreeSet<String>,

@@ -3,22 +3,22 @@
 
 mod season;
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use askama::Template;
-use askama::filters::{Html, escape};
 use holdfast_api::for_pages::contested;
 use holdfast_language::t;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_model::seat_maps::{MapView, VenuePictureView};
 
-use super::drawn_seats::{DrawnSeat, DrawnSeats, Seats};
+use super::drawing::{Drawing, Drawings};
 use super::groups::price_minor;
-use super::legend::{Legend, PriceClass, Swatch};
+use super::legend::{Legend, Swatch};
 use super::open_plan::NumberedSeats;
 use super::overview::{Overview, SECTIONS_MAX, in_list_order};
-use super::plan::{Part, Plan, Seat, Segment};
+use super::plan::{Part, Plan};
 use super::plan_cache::{PlanCache, Seating, SectionStock, WHOLE_SEATS_MAX, read_plan, read_sections, read_venue};
 use super::staff_seats::{self, StaffSeats};
 use super::unpaid;
@@ -87,8 +87,8 @@ pub struct SeatMap {
     staff: Option<StaffSeats>,
     /// Present at a season's box office, whose map is otherwise the buyers'.
     kept: Option<StaffSeats>,
-    /// Only the maps of organised shows share their HTML with other visitors.
-    drawn: Option<Arc<DrawnSeats>>,
+    /// Present if the plan is cached, so that the visit can share its drawing with others.
+    sharing: Option<Visit>,
 }
 
 impl SeatMap {
@@ -117,7 +117,7 @@ impl SeatMap {
             own: unpaid::lines(visit, &show.id.to_string()).iter().map(|line| line.id.to_string()).collect(),
             is_open: show.closed.is_none(),
             seats_max: show.tickets_per_buyer_max.map(|max| max as usize),
-            drawn: Some(visit.pages.cache::<DrawnSeats>()),
+            sharing: (!show.is_draft()).then(|| visit.clone()),
             ..map
         })
     }
@@ -147,11 +147,6 @@ impl SeatMap {
     pub fn has_category(&self, id: &str) -> bool {
         self.part().into_iter().flat_map(Part::blocks).any(|block| block.segment.category_id == id)
             || self.elsewhere.iter().any(|seat| seat.class == id)
-    }
-
-    /// Returns why staff can tick a seat that is not free.
-    fn staff_note(&self, seat: &Seat) -> Option<&'static str> {
-        self.staff.as_ref().or(self.kept.as_ref()).filter(|_| !seat.free)?.note(&seat.ticket_id)
     }
 
     /// Returns the map of an open show, with the numbered seats among its `tickets`.
@@ -204,7 +199,7 @@ impl SeatMap {
             is_preview: false,
             staff: None,
             kept: None,
-            drawn: None,
+            sharing: None,
         })
     }
 
@@ -216,11 +211,11 @@ impl SeatMap {
     pub async fn tick(&mut self, visit: &Visit, mut tickets: Vec<String>) {
         let mut seen = BTreeSet::new();
         tickets.retain(|id| seen.insert(id.clone()));
-        let drawn = self.part().into_iter().flat_map(Part::blocks).flat_map(|block| block.seats);
-        let drawn: BTreeSet<&String> = drawn.map(|seat| &seat.ticket_id).collect();
-        let others: Vec<String> = tickets.iter().filter(|id| !drawn.contains(id)).cloned().collect();
+        let drawn = || self.part().into_iter().flat_map(Part::blocks).flat_map(|block| block.seats);
+        let others = tickets.iter().filter(|id| drawn().all(|seat| seat.ticket_id != **id));
+        let others: Vec<String> = others.take(ORDER_TICKETS_MAX).cloned().collect();
         self.elsewhere.clear();
-        for id in others.into_iter().take(ORDER_TICKETS_MAX) {
+        for id in others {
             let path = format!("/api/tickets/{}", encoded(&id));
             let Ok(ticket) = visit.api.get(path).uncounted().json::<Ticket>().await else { continue };
             if ticket.seat.show_id.is_some_and(|show| self.path == format!("/shows/{show}/seats")) {
@@ -273,50 +268,27 @@ impl SeatMap {
         Some(self.legend.class(category)?.1.colour)
     }
 
-    fn class(&self, segment: &Segment) -> Option<(&PriceClass, &Swatch)> {
-        self.legend.class(&segment.category_id)
-    }
-
-    /// Returns the HTML before and after a seat's label in its accessible name, so that no seat formats a message.
-    fn around_label(class: &PriceClass, swatch: &Swatch) -> (String, String) {
-        let seat = t!("seat-label", label = '\0');
-        let parts = [&seat, &swatch.name, &class.price].map(String::as_str);
-        let Ok(name) = escape(Vec::from_iter(parts.into_iter().filter(|it| !it.is_empty())).join(", "), Html);
-        name.to_string().split_once('\0').map(|(before, after)| (before.into(), after.into())).unwrap_or_default()
-    }
-
     /// Returns the swatches that this page needs, with their positions in the legend.
     fn swatches(&self) -> Vec<(usize, &Swatch)> {
-        let classes = self.part().into_iter().flat_map(Part::blocks).filter_map(|block| self.class(block.segment));
-        let used: BTreeSet<usize> = classes.map(|(class, _)| class.swatch).collect();
-        self.legend.swatches.iter().enumerate().filter(|(at, _)| self.part().is_none() || used.contains(at)).collect()
+        let all = || self.legend.swatches.iter().enumerate().collect();
+        self.part().map_or_else(all, |part| self.legend.swatches_on(part))
     }
 
-    /// Returns the HTML of a segment's seats.
-    fn seats(&self, segment: &Segment, class: &PriceClass, swatch: &Swatch) -> askama::Result<Arc<str>> {
-        let seats = segment.seats.iter().map(|seat| DrawnSeat {
-            ticket_id: &seat.ticket_id,
-            label: &seat.label,
-            x: seat.x,
-            y: seat.y,
-            is_free: seat.free || self.own.contains(&seat.ticket_id),
-            is_ticked: self.ticked.contains(&seat.ticket_id),
-            note: self.staff_note(seat),
-        });
-        let is_for_staff = self.staff.is_some();
-        let seats = Seats {
-            seats: seats.collect(),
-            around_label: SeatMap::around_label(class, swatch),
-            value_end: if is_for_staff { format!(":{}", segment.category_id) } else { format!("={}", class.plain) },
-            swatch: class.swatch,
-            is_wheelchair: swatch.is_wheelchair,
+    fn drawing(&self, part: &Part) -> askama::Result<Cow<'static, str>> {
+        let drawing = Drawing {
+            part,
+            legend: &self.legend,
+            stage: self.has_stage().then(|| self.stage()),
+            ticked: &self.ticked,
+            own: &self.own,
+            staff: self.staff.as_ref(),
+            kept: self.kept.as_ref(),
             is_preview: self.is_preview,
             is_open: self.is_open,
-            is_for_staff,
         };
-        match &self.drawn {
-            Some(drawn) => drawn.html(&seats),
-            None => Ok(seats.render()?.into()),
+        match &self.sharing {
+            Some(visit) => Ok(visit.pages.cache::<Drawings>().html(&drawing)?.include(&visit.shared_html)),
+            None => Ok(drawing.render()?.into()),
         }
     }
 

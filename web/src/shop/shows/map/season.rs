@@ -6,7 +6,6 @@ use holdfast_model::seasons::SeasonView;
 
 use super::{SeatMap, has_seats};
 use crate::client::error::PageError;
-use crate::shop::shows::drawn_seats::DrawnSeats;
 use crate::shop::shows::legend::Legend;
 use crate::shop::shows::plan_cache::{PlanCache, Seating, WHOLE_SEATS_MAX, read_plan, read_sections, read_venue};
 use crate::shop::shows::staff_seats::StaffSeats;
@@ -50,7 +49,7 @@ impl SeatMap {
             is_live: is_shared,
             own: own.filter_map(|seat| seat.ticket_ids.first()).map(ToString::to_string).collect(),
             seats_max: Some(season.seats_max as usize),
-            drawn: is_shared.then(|| visit.pages.cache::<DrawnSeats>()),
+            sharing: is_shared.then(|| visit.clone()),
             kept,
             ..map
         })
