@@ -4,11 +4,15 @@
 //! rejected if `Sec-Fetch-Site` or `Origin` names another site. The API also accepts JSON bodies only, which no form
 //! can send. HTML forms also carry a token (the signed double-submit cookie of OWASP's cheat sheet). A node signs it,
 //! and it is bound to the session and to a random cookie. So neither a planted cookie nor another session's token is
-//! accepted. It also protects forms before sign-in. Any node can check it.
+//! accepted for a session. Any node can check it.
+//!
+//! Without a session, the token is the cookie's value. A signature would add nothing, because anybody can get one for a
+//! cookie of their choice by requesting a page with it.
 
 use std::sync::OnceLock;
 
 use holdfast_ledger::id::SessionId;
+use holdfast_ledger::version::is_raised;
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Uri, header};
 use serde::{Deserialize, Serialize};
@@ -23,8 +27,10 @@ use crate::wire::error::ApiError;
 
 /// The name of a form's hidden field.
 pub const FIELD: &str = "csrf";
-/// The lifetime of a form token, in seconds.
+/// The least lifetime of a signed form token, in seconds.
 const FORM_TTL_S: u64 = 12 * 3_600;
+/// A session's pages have the same token for this many seconds, so the node's key remembers its signature.
+const SAME_TOKEN_S: u64 = 3_600;
 const COOKIE: &str = "csrf";
 const COOKIE_HTTPS: &str = "__Host-csrf";
 /// Size of the cookie's random part, in bytes, and its length as text.
@@ -54,9 +60,13 @@ impl FormToken {
     /// Returns the value of a hidden field named [`FIELD`]. It is signed at its first use, because a redirect has no
     /// form.
     pub fn value(&self, app: &App) -> &str {
+        // Nodes of the last release accept only signed tokens.
+        if self.form.sid.is_none() && is_raised(app.cluster_version()) {
+            return &self.form.nonce;
+        }
         self.signed.get_or_init(|| {
-            let now_s = app.now_s();
-            app.tokens.sign(Purpose::Form, &self.form, now_s, Some(now_s + FORM_TTL_S))
+            let since_s = app.now_s() / SAME_TOKEN_S * SAME_TOKEN_S;
+            app.tokens.sign(Purpose::Form, &self.form, since_s, Some(since_s + SAME_TOKEN_S + FORM_TTL_S))
         })
     }
 }
@@ -79,8 +89,11 @@ pub async fn check(app: &App, identity: &Identity, headers: &HeaderMap, token: &
     if let Identity::Unknown(error) = identity {
         return Err(error.clone());
     }
-    let form: Option<Form> = session::read_token(app, Purpose::Form, token).await?;
     let session = identity.caller().map(|caller| caller.signed_in.session);
+    if session.is_none() && nonce(app, headers) == Some(token) {
+        return Ok(());
+    }
+    let form: Option<Form> = session::read_token(app, Purpose::Form, token).await?;
     let fits = |form: &Form| form.sid == session && nonce(app, headers) == Some(form.nonce.as_str());
     match form.as_ref().is_some_and(fits) {
         true => Ok(()),

@@ -99,6 +99,19 @@ async fn a_form_without_its_token_or_with_anothers_does_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_token_of_a_visitor_without_a_session_serves_no_other_browser_and_no_session() {
+    let (browser, other) = (Browser::new(), Browser::new());
+    let token = browser.get("/auth/signup").await.after("name=\"csrf\" value=\"");
+    let email = holdfast_testkit::client::new_email();
+    let fields = [("email", email.as_str()), ("password", holdfast_testkit::client::PASSWORD), ("csrf", &token)];
+    other.get("/auth/signup").await.is(200);
+    other.post("/auth/signup", &fields).await.is(403);
+    browser.post("/auth/signup", &fields).await.is(303);
+    let buy = format!("/tickets/{}/buy", a_ticket("planted").await);
+    browser.post(&buy, &[("price", "20.00"), ("csrf", &token)]).await.is(403).has("open for too long");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_form_at_another_address_than_the_public_one_names_it() {
     let settings = with_flags([(ShopSetting::PublicUrl, "https://tickets.example")]);
     let mut browser = Client::anonymous(&World::shared().await.with(settings)).with("accept", "text/html");
