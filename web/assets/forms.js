@@ -3,7 +3,7 @@
 import { say } from "./clocks.js";
 import { revealError } from "./errors.js";
 import { ANSWER_MS_MAX, followBank, isAway, keepDone, lacksScript, leadsAway, load, refresh, show } from "./live.js";
-import { showLoss } from "./seats.js";
+import { seatInputs, showLoss } from "./seats.js";
 import { t } from "./texts.js";
 
 /** A form that takes longer than this says so, in milliseconds. */
@@ -113,7 +113,7 @@ export async function send(event) {
     else setTimeout(rest, STOPPED_MS);
   };
   const map = /** @type {HTMLElement | null} */ (document.querySelector("[data-free]"));
-  if (map && "races" in form.dataset && !event.submitter?.hasAttribute("formaction")) {
+  if (map && "races" in form.dataset && seatInputs(":checked").length && !event.submitter?.hasAttribute("formaction")) {
     event.preventDefault();
     form.querySelector("[data-unsent]")?.remove();
     if (await race(form, map.dataset, rest)) leave();

@@ -20,7 +20,7 @@
 //   form[data-card]         the provider's card form: the publishable key, with data-amount and data-currency. It has a hidden field
 //                           `token`, a place for the provider's frame [data-card-field], and one for errors #card-error.
 //   form#order              the choice of tickets, with the format of its sums in data-money; `picker.js` lists its marks
-//   form[data-races]        the order of a live seat map: it is sent in the background, and a loser gets only the changed seats
+//   form[data-races]        an order whose ticked seats are sent in the background, and a loser gets only the changed seats
 //   form[data-keeps]        a form whose input `answers.js` keeps
 //   [data-left]             a countdown of so many seconds; with data-says, it is spoken
 //   time[data-show]         a time in the visitor's zone, in the form `clock`, `day`, `full` or `venue`

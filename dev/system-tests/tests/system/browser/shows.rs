@@ -156,6 +156,29 @@ async fn the_loser_of_a_race_gets_the_next_best_seats_in_one_tap() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_loser_with_scripts_stays_on_the_page_and_gets_the_next_seats() {
+    let shop = Storefront::open(1).await;
+    let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
+    let browser = shop.visitor(DESK).await;
+    for (page, row) in [(play.clone(), "C"), (format!("{play}/seats"), "F")] {
+        become_new(&browser, DESK).await;
+        browser.go(&page).await;
+        // A poll would report the loss before the form is sent.
+        browser.run("document.querySelector('[data-free]').dataset.free = '/nowhere'").await;
+        browser.click(&seat(row, 4)).await;
+        browser.click(&seat(row, 5)).await;
+        shop.take_seat(&browser, &seat(row, 4)).await;
+        browser.click("#hold").await;
+        browser.wait_for("Another buyer was faster").await;
+        assert!(browser.is_uncovered("#seat-lost").await);
+        browser.click("#hold").await;
+        browser.wait_for("Time left to pay").await;
+        browser.wait_for(&format!("Stalls, row {row}, seats 5–6")).await;
+    }
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_seat_map_is_live_and_works_by_keyboard() {
     let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
