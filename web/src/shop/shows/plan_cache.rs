@@ -138,7 +138,11 @@ impl Source {
             segments.append(&mut parse(body)?);
         }
         let has_positions = segments.iter().flat_map(|segment| &segment.seats).all(|seat| seat.position.is_some());
-        Ok(if self.is_section_of_arena && has_positions { Plan::facing_field(segments) } else { Plan::new(segments, true) })
+        Ok(if self.is_section_of_arena && has_positions {
+            Plan::facing_field(segments)
+        } else {
+            Plan::new(segments, true)
+        })
     }
 }
 

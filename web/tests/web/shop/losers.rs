@@ -1,7 +1,9 @@
 //! What visitors who lose a race cost: no guest, no log entry, and one plan for all of them.
 
+use flate2::read::GzDecoder;
 use holdfast_ledger::storage::tables::Table;
 use holdfast_testkit::client::Client;
+use holdfast_testkit::network::HTTP;
 use holdfast_testkit::shows::Show;
 use holdfast_testkit::world::World;
 use serde_json::{Value, json};
@@ -43,6 +45,26 @@ async fn losers_at_a_seat_map_share_a_plan_while_its_suggestion_is_free() {
     order(&suggested).await.is(303);
     let next = ticked(&order(&all[1..3]).await.is(400));
     assert!(next.len() == 2 && next.iter().all(|seat| !suggested.contains(seat)), "{next:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_compressed_map_is_the_same_page_and_has_no_other_visitors_seats() {
+    let world = World::fresh().await;
+    let show = seated_by(&Client::signed_up(&world.url).await, &["Front"], ROWS, 6).await;
+    let map = format!("{}/seats", page(&show));
+    let (buyer, viewer) = (Browser::at(&world.url), Browser::at(&world.url));
+    let open = buyer.get(&map).await;
+    let all = seats(&open);
+    buyer.answer(open, &map, &fields(&all[..2])).await.is(303);
+    assert_eq!(ticked(&buyer.get(&map).await), all[..2]);
+
+    let plain = viewer.get(&map).await.has("<svg class=\"plan\"");
+    assert!(ticked(&plain).is_empty());
+    let response = viewer.fetch(HTTP.get(format!("{}{map}", world.url)).header("accept-encoding", "br, gzip")).await;
+    assert_eq!(response.headers()["content-encoding"], "gzip");
+    let inflated = std::io::read_to_string(GzDecoder::new(&response.bytes().await.unwrap()[..])).unwrap();
+    let without_key = |html: &str| html.lines().filter(|line| !line.contains("name=\"key\"")).collect::<String>();
+    assert_eq!(without_key(&inflated), without_key(&plain.html));
 }
 
 #[tokio::test(start_paused = true)]
