@@ -25,21 +25,21 @@ const TOKEN_BYTES_MAX: usize = 2_048;
 /// Size of each of the two tables of checked tokens. There are few services, and each uses a token for minutes.
 const REMEMBERED_MAX: usize = 256;
 
-#[derive(Clone, Deserialize)]
+#[derive(Deserialize)]
 struct Claims {
     sub: String,
     exp: u64,
 }
 
 /// A token whose signature, issuer and audience are valid, and the public key that it was checked with.
-#[derive(Clone)]
 struct Checked {
-    public_key: Arc<[u8]>,
+    key_id: Arc<str>,
+    public_key: Vec<u8>,
     claims: Claims,
 }
 
 /// The tokens of services that were checked before.
-pub struct ServiceTokens(BoundedCache<Checked>);
+pub struct ServiceTokens(BoundedCache<Arc<Checked>>);
 
 impl Default for ServiceTokens {
     fn default() -> ServiceTokens {
@@ -47,25 +47,33 @@ impl Default for ServiceTokens {
     }
 }
 
-/// Returns whether a token has the type of a service's token.
-pub fn is_service_token(token: &str) -> bool {
-    token.len() <= TOKEN_BYTES_MAX
-        && jsonwebtoken::decode_header(token).is_ok_and(|header| header.typ.as_deref() == Some(TYPE))
+/// Returns the id of the key that a token names, if it has the type of a service's token.
+fn named_key(token: &str) -> Option<Arc<str>> {
+    let header = (token.len() <= TOKEN_BYTES_MAX).then(|| jsonwebtoken::decode_header(token).ok())??;
+    header.kid.filter(|_| header.typ.as_deref() == Some(TYPE)).map(Arc::from)
 }
 
 impl ServiceTokens {
+    /// Returns the id of the key that a service's token names; `None` for any other token.
+    pub fn key_id(&self, token: &str) -> Option<Arc<str>> {
+        self.0.get(token).map(|checked| checked.key_id.clone()).or_else(|| named_key(token))
+    }
+
     /// Returns the service of `key`, if the key has signed the token for this audience, and the token is valid at
     /// `now_s`.
     pub fn signed_by(&self, token: &str, key: &ServiceKey, audience: &str, now_s: u64) -> Option<Service> {
-        let remembered = self.0.get(token).filter(|checked| *checked.public_key == *key.public_key);
-        let claims = match remembered {
-            Some(checked) => checked.claims,
+        let remembered = self.0.get(token).filter(|checked| checked.public_key == key.public_key);
+        let checked = match remembered {
+            Some(checked) => checked,
             None => {
                 let claims = check(token, &key.public_key, audience)?;
-                self.0.insert(token, Checked { public_key: key.public_key[..].into(), claims: claims.clone() });
-                claims
+                let checked =
+                    Arc::new(Checked { key_id: named_key(token)?, public_key: key.public_key.clone(), claims });
+                self.0.insert(token, checked.clone());
+                checked
             }
         };
+        let claims = &checked.claims;
         let in_time =
             now_s <= claims.exp.saturating_add(LEEWAY_S) && claims.exp <= now_s.saturating_add(TTL_S_MAX + LEEWAY_S);
         (in_time && claims.sub == name(key.service)).then_some(key.service)
@@ -145,9 +153,10 @@ mod tests {
 
     #[test]
     fn only_a_typed_token_is_taken_for_a_services() {
-        assert!(is_service_token(&token(&claims(), 1)));
-        let session = jsonwebtoken::encode(&Header::new(Algorithm::EdDSA), &claims(), &private(1)).unwrap();
-        assert!(!is_service_token(&session));
-        assert!(!is_service_token("x"));
+        assert_eq!(named_key(&token(&claims(), 1)).as_deref(), Some("k"));
+        let header = Header { kid: Some("k".into()), ..Header::new(Algorithm::EdDSA) };
+        let session = jsonwebtoken::encode(&header, &claims(), &private(1)).unwrap();
+        assert_eq!(named_key(&session), None);
+        assert_eq!(named_key("x"), None);
     }
 }

@@ -31,7 +31,7 @@ impl Credential {
         Ok(match self {
             Credential::Session(token) => look_up_token(app, token).await?.is_some(),
             Credential::ApiKey(token) => app.node.read_now(|state| api_key::find(state, token))?.is_some(),
-            Credential::Service(token) => match app.tokens.key_id(token) {
+            Credential::Service(token) => match app.service_tokens.key_id(token) {
                 Some(key_id) => app.node.read_now(|state| query::service_key(state, &key_id))?.is_some(),
                 None => false,
             },

@@ -10,6 +10,7 @@ pub(crate) mod credential;
 pub mod secrets;
 
 use std::convert::Infallible;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -27,7 +28,6 @@ use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
 use crate::app::route_rules::Need;
-use crate::app::service_token::is_service_token;
 use crate::app::token::{Purpose, Verified};
 use crate::app::{App, Ledger};
 use crate::wire::cookies;
@@ -189,8 +189,8 @@ enum SessionState {
 /// `key` is the request's API key, if the rate limits have just looked it up.
 pub async fn identify(app: &App, parts: &Parts, key: Option<(KeyHolder, ApiKey)>) -> Identity {
     let Some((token, by_cookie)) = token_of(app, &parts.headers) else { return Identity::Anonymous };
-    if !by_cookie && app.tokens.remembered(token).is_none() && is_service_token(token) {
-        return match verify_service(app, token).await {
+    if let Some(key_id) = service_key_id(app, token, by_cookie) {
+        return match verify_service(app, token, &key_id).await {
             Ok(service) => service.map_or(Identity::Anonymous, Identity::Service),
             Err(error) => Identity::Unknown(error),
         };
@@ -215,30 +215,25 @@ pub async fn identify(app: &App, parts: &Parts, key: Option<(KeyHolder, ApiKey)>
 /// verifies one signature and contacts no other node.
 pub async fn service(app: &App, headers: &HeaderMap) -> Option<Service> {
     let (token, by_cookie) = token_of(app, headers)?;
-    // Only users' tokens are cached.
-    if by_cookie || app.tokens.remembered(token).is_some() || !is_service_token(token) {
-        return None;
-    }
-    verify_service_here(app, token).await
+    let key_id = service_key_id(app, token, by_cookie)?;
+    let key = app.read(Consistency::Stale, |state: &Ledger| query::service_key(state, &key_id)).await.ok()?.value?;
+    app.service_tokens.signed_by(token, &key, &app.settings.issuer, app.now_s())
+}
+
+/// Returns the id of the key that a service's token names. The header of a user's known token is not decoded.
+fn service_key_id(app: &App, token: &str, by_cookie: bool) -> Option<Arc<str>> {
+    if by_cookie || app.tokens.remembered(token).is_some() { None } else { app.service_tokens.key_id(token) }
 }
 
 /// Returns the service that has signed a token; `None` if the token is not valid.
-async fn verify_service(app: &App, token: &str) -> Result<Option<Service>, ApiError> {
-    let Some(key_id) = jsonwebtoken::decode_header(token).ok().and_then(|header| header.kid) else { return Ok(None) };
-    let find = |state: &Ledger| query::service_key(state, &key_id);
+async fn verify_service(app: &App, token: &str, key_id: &str) -> Result<Option<Service>, ApiError> {
+    let find = |state: &Ledger| query::service_key(state, key_id);
     let key = match app.read(Consistency::Stale, find).await?.value {
         Some(key) => Some(key),
         // A key that was just registered may not be replicated to this node yet.
         None => app.read(Consistency::Linearizable, find).await?.value,
     };
     Ok(key.and_then(|key| app.service_tokens.signed_by(token, &key, &app.settings.issuer, app.now_s())))
-}
-
-/// Returns the service that has signed a token, by the keys that this node knows.
-async fn verify_service_here(app: &App, token: &str) -> Option<Service> {
-    let key_id = jsonwebtoken::decode_header(token).ok()?.kid?;
-    let key = app.read(Consistency::Stale, |state: &Ledger| query::service_key(state, &key_id)).await.ok()?.value?;
-    app.service_tokens.signed_by(token, &key, &app.settings.issuer, app.now_s())
 }
 
 /// Returns a request's token if its signature and its session are valid. The token may have expired: the expiry bounds
