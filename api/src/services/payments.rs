@@ -157,6 +157,8 @@ pub struct ListQuery {
     /// all.
     #[param(value_type = Option<choices::StateOfPayments>, inline)]
     state: Option<String>,
+    /// With `state=open`: only payments that are newer than the one with this id.
+    after: Option<String>,
 }
 
 /// Returns a page of payments.
@@ -172,7 +174,7 @@ pub async fn list(
     State(app): State<App>,
     caller: ServiceCaller,
     QueryOf(query): QueryOf<ListQuery>,
-    listing: Paging,
+    mut listing: Paging,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let list: List = match query.state.as_deref() {
@@ -181,6 +183,9 @@ pub async fn list(
         Some("troubled") => query::payments_troubled,
         Some(_) => return Err(ApiError::bad_field("state", "invalid", "state must be open or troubled, or omitted")),
     };
+    if let Some(id) = query.after.filter(|_| listing.after.is_none()) {
+        listing.after = Some(Cursor::after(path_id(&id, "after")?));
+    }
     let seen = listing.read(&app, |state, after, limit| page_of(state, list, after, limit)).await?;
     Ok(listing.respond(&seen, |(id, found)| found.row(*id, seen.now_ms)))
 }

@@ -25,6 +25,11 @@ impl Cursor {
         Cursor(Bytes::copy_from_slice(key))
     }
 
+    /// Returns the start of the page after an entity, in a list that is ordered by id alone.
+    pub fn after(id: Id) -> Cursor {
+        Cursor::at(id.as_bytes())
+    }
+
     pub(super) fn key(&self) -> &[u8] {
         &self.0
     }

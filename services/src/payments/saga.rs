@@ -39,6 +39,10 @@ const DRAIN_POLL: Duration = Duration::from_millis(10);
 /// Any instance with free slots takes up a payment that has not changed for this long, because its owner may be unable
 /// to reach the provider. In milliseconds of ledger time.
 const NEGLECTED_MS: u64 = 10_000;
+/// With this many payments in flight, a sweep that only [`Saga::notify`] causes reads the new payments alone.
+const BUSY_FROM: usize = 8;
+/// Even then, a sweep reads all open payments if the last such one is this long ago.
+const WHOLE_SWEEP_INTERVAL: Duration = Duration::from_millis(250);
 /// The shortest time between two changes of the rate of payments, each of which is a log entry.
 const RATE_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -137,7 +141,7 @@ impl Saga {
         }))
     }
 
-    /// Wakes the service, which then sweeps all open payments, whatever their age.
+    /// Wakes the service, which then sweeps the open payments, whatever their age.
     pub fn notify(&self) {
         self.0.slots.sweep_wanted.notify_one();
     }
@@ -289,9 +293,18 @@ impl Saga {
     async fn sweep(&self) -> Infallible {
         let settings = self.0.settings;
         let mut min_age_ms = 0;
+        let (mut newest, mut last_whole) = (None, Instant::now());
         loop {
             let begun = Instant::now();
-            self.poll_open(min_age_ms).await;
+            // Without events, each entry causes a sweep, and most of a busy sale's open payments are in flight.
+            let is_busy = settings.sweep_interval.is_none()
+                && self.0.slots.in_flight() >= BUSY_FROM
+                && !self.0.slots.has_backlog();
+            let after = newest.filter(|_| is_busy && begun < last_whole + WHOLE_SWEEP_INTERVAL);
+            if after.is_none() {
+                last_whole = begun;
+            }
+            newest = self.poll_open(min_age_ms, after).await;
             let took = begun.elapsed();
             let wanted = self.0.slots.sweep_wanted.notified();
             let is_notified = match settings.sweep_interval {
@@ -321,19 +334,21 @@ impl Saga {
     }
 
     /// Works on every open payment that is old enough, not in flight, and due, the oldest first. Ends early if no more
-    /// payments fit.
-    async fn poll_open(&self, min_age_ms: u64) {
+    /// payments fit. With `after`, it reads only newer ones. Returns the newest payment, unless it has ended early.
+    async fn poll_open(&self, min_age_ms: u64, after: Option<PaymentId>) -> Option<PaymentId> {
+        let path =
+            format!("/api/services/payments?state=open{}", after.map(|id| format!("&after={id}")).unwrap_or_default());
         let mut cursor: Option<String> = None;
         let (mut open, mut refunds_held) = (BTreeSet::new(), 0);
         loop {
-            let page = self.0.api.page::<PaymentRow>("/api/services/payments?state=open", cursor.as_deref()).await;
+            let page = self.0.api.page::<PaymentRow>(&path, cursor.as_deref()).await;
             let (rows, next) = match page {
                 Ok(page) => page,
                 Err(error) => {
                     if self.0.is_connected.swap(false, Ordering::Relaxed) {
                         warn!(%error, "the open payments cannot be read; retrying");
                     }
-                    return;
+                    return None;
                 }
             };
             self.0.is_connected.store(true, Ordering::Relaxed);
@@ -346,16 +361,19 @@ impl Saga {
                 if let Some(slot) = self.0.slots.take_for_listed(row.id, row.revision()) {
                     tokio::spawn(self.clone().work_on_row(slot, row));
                 } else if self.0.slots.is_full() && self.0.slots.has_backlog() {
-                    return;
+                    return None;
                 }
             }
             let Some(next) = next else { break };
             cursor = Some(next);
         }
-        refunds_held += self.0.lost.refunds_held.load(Ordering::Relaxed);
-        metrics::gauge!("holdfast_payments_refunds_held").set(refunds_held as f64);
-        self.0.backoffs.keep(&open);
-        self.0.slots.end_backlog();
+        if after.is_none() {
+            refunds_held += self.0.lost.refunds_held.load(Ordering::Relaxed);
+            metrics::gauge!("holdfast_payments_refunds_held").set(refunds_held as f64);
+            self.0.backoffs.keep(&open);
+            self.0.slots.end_backlog();
+        }
+        open.last().copied().or(after)
     }
 
     async fn work_on_row(self, slot: Slot, row: PaymentRow) {

@@ -87,3 +87,14 @@ async fn instances_with_different_keys_send_an_attempt_under_one_idempotency_key
         assert_eq!((keys.len(), &keys[0]), (2, &keys[1]));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_open_payments_can_be_listed_after_one_of_them() {
+    let world = World::new(usual()).await;
+    let ids = [world.paid_with("tok_visa").await.2, world.paid_with("tok_visa").await.2];
+    for (at, id) in ids.iter().enumerate() {
+        let path = format!("/api/services/payments?state=open&after={id}");
+        let rows: Vec<Value> = world.signed(Service::Payments).get(&path).await.unwrap();
+        assert_eq!(rows.iter().map(|row| row["id"].as_str().unwrap()).collect::<Vec<_>>(), ids[at + 1..]);
+    }
+}
