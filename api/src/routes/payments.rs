@@ -24,7 +24,6 @@ use holdfast_model::orders::OrderView;
 use holdfast_model::payments::{NextAction, PaymentView, failure_code};
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
-use holdfast_raft::state::RowWatch;
 use http::{HeaderMap, StatusCode, header};
 use std::borrow::Cow;
 use tokio::time::{Instant, sleep_until};
@@ -359,13 +358,14 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
     let _waiting = app.priority.payment();
     let deadline = Instant::now() + app.settings.payment_wait;
     let take = |subject| match subject {
-        Subject::Payment { payment, order } => Some((*payment, order)),
+        Subject::Payment { payment, order } => Some(((*payment, order), None)),
         _ => None,
     };
-    let mut seen = app.result_of(done, take, |state| payment_and_order(state, id)).await?;
-    let mut watch: Option<RowWatch> = None;
+    let read =
+        |state: &Ledger| Ok(payment_and_order(state, id)?.map(|found| (found, Some(state.store().watch([id.0])))));
+    let mut seen = app.result_of(done, take, read).await?;
     loop {
-        let (payment, order) = seen.value.ok_or_else(|| ApiError::not_found("payment_not_found"))?;
+        let ((payment, order), watch) = seen.value.ok_or_else(|| ApiError::not_found("payment_not_found"))?;
         let index = seen.index;
         match decision(&payment, &order) {
             Decision::Complete => return Ok(begun(StatusCode::CREATED, id, &payment, &order, index)),
@@ -386,7 +386,7 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
         }
         let undecided = || Ok(undecided(id, &payment, &order, index));
         let changed = async {
-            match watch.take() {
+            match watch {
                 Some(watch) => watch.changed().await,
                 // The first result may be the leader's, and this node may not have the payment yet.
                 None => {
@@ -400,12 +400,8 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
             () = app.removed() => return undecided(),
             () = changed => {}
         }
-        let read = |state: &Ledger| Ok((payment_and_order(state, id)?, state.store().watch([id.0])));
         seen = match app.read_own(index, read).await {
-            Ok(Reading { value: (value, begun), index, now_ms, time, extensions_max, version }) => {
-                watch = Some(begun);
-                Reading { value, index, now_ms, time, extensions_max, version }
-            }
+            Ok(seen) => seen,
             // The payment has begun, and continues even if this node stops.
             Err(_) => return undecided(),
         };
