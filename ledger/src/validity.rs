@@ -94,10 +94,10 @@ pub(crate) struct Purchase {
     pub show: Option<Show>,
     pub admission: Option<Admission>,
     /// The order's last payment.
-    payment: Option<Payment>,
+    pub payment: Option<Payment>,
     /// Whether a lost dispute voids the code while the order is still complete, as it is after a loss at version 3.
     /// Entries below version 6 admit such a ticket, because released builds do.
-    counts_lost_dispute: bool,
+    pub counts_lost_dispute: bool,
 }
 
 /// The terms on which a ticket may be listed.

@@ -13,8 +13,8 @@ pub struct LineCategory {
     /// The category that the ticket is in.
     #[schema(value_type = Option<EntityId>)]
     pub category_id: Option<CategoryId>,
-    /// The name of the category at the lock; for an exchanged ticket, its present name. Absent, like `priceName`, in
-    /// an order from before cluster version 7.
+    /// The name of the category at the lock; for an exchanged ticket or a slot, its present name. Absent, like
+    /// `priceName`, in an order from before cluster version 7.
     pub category_name: Option<String>,
     /// The name of the price at the lock, such as "Reduced". Absent for the standard price.
     pub price_name: Option<String>,

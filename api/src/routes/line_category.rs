@@ -19,11 +19,12 @@ pub fn read_line_category(
     let Some((at, (_, terms))) = lines.find(|(_, (line, _))| line.ticket == id) else {
         return Ok(LineCategory { category_id, ..LineCategory::default() });
     };
-    // An exchange keeps the terms of the first ticket, for its receipt. A move can rename a slot.
+    // An exchange keeps the terms of the first ticket, for its receipt.
     let is_exchanged = order.exchanged().iter().any(|exchanged| exchanged.line as usize == at);
-    let category_name = match category_id.filter(|_| is_exchanged || ticket.slot.is_some()) {
-        Some(category) => query::category(state, category)?.map(|category| category.name),
-        None => terms.category.clone(),
+    let category_name = match (&ticket.slot_category, category_id.filter(|_| is_exchanged)) {
+        (Some(slot), _) => Some(slot.name.clone()),
+        (None, Some(category)) => query::category(state, category)?.map(|category| category.name),
+        (None, None) => terms.category.clone(),
     };
     Ok(LineCategory { category_id, category_name, price_name: terms.price_name.clone() })
 }

@@ -10,9 +10,9 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{
     Admission, Holding, Listing, Order, OrderStatus, Payment, RefundAnswer, RefundRequest, Sale, Ticket, TicketAnswer,
 };
-use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
+use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::query;
+use holdfast_ledger::query::{self, OrderRows};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::bank_transfers::BankAccountView;
 use holdfast_model::days::DaysView;
@@ -25,7 +25,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::line_category::read_line_category;
 use super::shows::days::days_of_sale;
 use crate::app::{App, Ledger};
-use crate::routes::charge_back::is_charged_back;
+use crate::routes::charge_back::has_lost_dispute;
 use crate::routes::line_changes::LineChange;
 use crate::routes::refunds::MoneyBack;
 
@@ -52,7 +52,7 @@ pub fn refund_request_view<'a>(request: &'a RefundRequest) -> RefundRequestView<
 #[derive(Default)]
 pub struct OrderDetails {
     tickets: BTreeMap<TicketId, Ticket>,
-    /// The titles of lines whose show was renamed since their lock.
+    /// The titles of lines whose show or slot was renamed since their lock.
     pub titles: BTreeMap<(OrderId, TicketId), String>,
     /// The categories of the lines of organised shows.
     pub categories: BTreeMap<(OrderId, TicketId), LineCategory>,
@@ -119,12 +119,6 @@ impl OrderDetails {
         details
     }
 
-    /// Returns the show that all tickets are for.
-    pub fn only_show(&self) -> Option<ShowId> {
-        let show = self.tickets.values().next()?.show?;
-        self.tickets.values().all(|ticket| ticket.show == Some(show)).then_some(show)
-    }
-
     pub fn read(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<OrderDetails, StoreError> {
         OrderDetails::read_after(state, query::LastShow::default(), orders)
     }
@@ -137,99 +131,108 @@ impl OrderDetails {
     ) -> Result<OrderDetails, StoreError> {
         let mut details = OrderDetails::default();
         for (id, order) in orders {
-            for (ticket, sale) in exchanged_sales(order) {
-                details.exchanged_days.entry(*id).or_default().push(days_of_sale(state, &mut shows, ticket, sale)?);
-            }
-            for line in &order.lines {
-                if let Some(ticket) = shows.ordered_ticket(state, line.ticket)? {
-                    if let Some(show) = ticket.show.filter(|_| ticket.title != line.title) {
-                        let title = match ticket.slot.is_some() && ticket.bought_by() == Some(*id) {
-                            true => Some(ticket.title.clone()),
-                            false => shows.required(state, show)?.retitled(&line.title),
-                        };
-                        details.titles.extend(title.map(|title| ((*id, line.ticket), title)));
-                    }
-                    if ticket.allocation.is_some() {
-                        details
-                            .categories
-                            .insert((*id, line.ticket), read_line_category(state, order, line.ticket, &ticket)?);
-                    }
-                    details.tickets.insert(line.ticket, ticket);
-                }
-            }
-            details.names.extend(query::buyer_name(state, *id, order)?.map(|name| (*id, name)));
-            details.read_holder_names(state, &mut shows, (*id, order))?;
-            // An order that still holds its tickets by a lock is not paid, so it has no request.
-            if order.status.holds_tickets() {
-                if !order.shows.is_empty() && !order.is_hold() && query::is_from_waiting_list(state, *id)? {
-                    details.from_waiting_list.insert(*id);
-                }
-                details.bank_accounts.extend(query::account_to_pay(state, order)?.map(|it| (*id, it.into())));
-                let changes = query::unseen_changes(state, &mut shows, *id, order)?.into_iter();
-                details.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
-                continue;
-            }
-            for (ticket, row) in order.lines.iter().filter_map(|line| details.tickets.get_key_value(&line.ticket)) {
-                if row.allocation.is_none() && details.is_changed_after_sale(*id, *ticket) {
-                    let sale = query::sale(state, row.seller, *id, *ticket)?;
-                    details.bought_as.extend(sale.map(|sale| ((*id, *ticket), sale)));
-                }
-                let Some(show) = row.show else { continue };
-                let change = LineChange::of(state, (*id, order), (*ticket, row), shows.required(state, show)?)?;
-                details.changes.extend(change.map(|change| ((*id, *ticket), change)));
-            }
-            if matches!(order.status, OrderStatus::Cancelled(_)) {
-                let is_charged = |payment: Payment| payment.next.is_some() || payment.tagged.late_money.is_some();
-                for payment in order.all_payments() {
-                    details
-                        .may_be_charged
-                        .extend(query::payment(state, payment)?.is_some_and(is_charged).then_some(*id));
-                }
-            }
-            for delivery in order.awaited_deliveries() {
-                let is_gone = query::user(state, delivery.seller)?.is_none_or(|seller| !seller.in_good_standing());
-                details.stranded.extend(is_gone.then_some((*id, delivery.ticket)));
-            }
-            // A refund removes the admissions.
-            let paid = if order.status == OrderStatus::Complete { order.lines.as_slice() } else { &[] };
-            for line in paid {
-                if let Some(admission) = query::admission(state, line.ticket)? {
-                    details.admissions.insert(line.ticket, admission);
-                }
-            }
-            if let Some(request) = query::refund_request(state, *id, order)? {
-                for it in request.tickets.iter().filter(|it| it.answer.is_refused()) {
-                    let ticket = details.tickets.get(&it.ticket);
-                    let ends_ms = ticket.and_then(|ticket| state.refusal_ends_ms(order, &request, it.ticket, ticket));
-                    details.refusal_ends_ms.extend(ends_ms.map(|ends_ms| ((*id, it.ticket), ends_ms)));
-                }
-                details.requests.insert(*id, request);
-            }
-            details.money_back.extend(MoneyBack::read(state, *id, order)?.map(|back| (*id, back)));
-            if is_charged_back(state, order)? {
-                details.charged_back.insert(*id);
-            }
+            details.add(state, OrderRows::read_after(state, &mut shows, *id, order)?)?;
         }
         details.may_be_charged.extend(ended_with_lost_charge(state, orders)?);
         Ok(details)
     }
 
+    /// Like [`OrderDetails::read`], for a caller who has read the rows of one order.
+    pub fn of_rows(state: &Ledger, rows: OrderRows) -> Result<OrderDetails, StoreError> {
+        let mut details = OrderDetails::default();
+        details.may_be_charged.extend(ended_with_lost_charge(state, &[(rows.id, rows.order)])?);
+        details.add(state, rows)?;
+        Ok(details)
+    }
+
+    fn add(&mut self, state: &Ledger, rows: OrderRows) -> Result<(), StoreError> {
+        let OrderRows { id, order, .. } = rows;
+        for (ticket, sale) in exchanged_sales(order) {
+            self.exchanged_days.entry(id).or_default().push(days_of_sale(rows.ticket(state, ticket)?, sale));
+        }
+        for line in &order.lines {
+            let Some(ticket) = rows.tickets.get(&line.ticket) else { continue };
+            let key = (id, line.ticket);
+            if let Some(show) = ticket.show.filter(|_| ticket.title != line.title) {
+                let title = query::present_title(state, &*rows.show(state, show)?, ticket, &line.title, Some(key))?;
+                self.titles.extend(title.map(|title| (key, title)));
+            }
+            if ticket.allocation.is_some() {
+                self.categories.insert(key, read_line_category(state, order, line.ticket, ticket)?);
+            }
+        }
+        self.names.extend(query::buyer_name(state, id, order)?.map(|name| (id, name)));
+        self.read_holder_names(state, &rows)?;
+        // An order that still holds its tickets by a lock is not paid, so it has no request.
+        if order.status.holds_tickets() {
+            self.read_live(state, &rows)?
+        } else {
+            self.read_ended(state, &rows)?
+        }
+        self.tickets.extend(rows.tickets);
+        self.admissions.extend(rows.admissions);
+        Ok(())
+    }
+
+    fn read_live(&mut self, state: &Ledger, rows: &OrderRows) -> Result<(), StoreError> {
+        let OrderRows { id, order, .. } = *rows;
+        if !order.shows.is_empty() && !order.is_hold() && query::is_from_waiting_list(state, id)? {
+            self.from_waiting_list.insert(id);
+        }
+        self.bank_accounts.extend(query::account_to_pay(state, order)?.map(|it| (id, it.into())));
+        let changes = query::unseen_changes(state, rows)?.into_iter();
+        self.unseen.extend(changes.map(|change| ((id, change.ticket), change.before)));
+        Ok(())
+    }
+
+    fn read_ended(&mut self, state: &Ledger, rows: &OrderRows) -> Result<(), StoreError> {
+        let OrderRows { id, order, .. } = *rows;
+        for (ticket, row) in &rows.tickets {
+            if row.allocation.is_none() && is_changed_after_sale(id, row) {
+                let sale = query::sale(state, row.seller, id, *ticket)?;
+                self.bought_as.extend(sale.map(|sale| ((id, *ticket), sale)));
+            }
+            let Some(show) = row.show else { continue };
+            let change = LineChange::of(state, (id, order), (*ticket, row), &*rows.show(state, show)?)?;
+            self.changes.extend(change.map(|change| ((id, *ticket), change)));
+        }
+        if matches!(order.status, OrderStatus::Cancelled(_)) {
+            let is_charged = |payment: Payment| payment.next.is_some() || payment.tagged.late_money.is_some();
+            for payment in order.all_payments() {
+                self.may_be_charged.extend(rows.payment(state, payment)?.is_some_and(is_charged).then_some(id));
+            }
+        }
+        for delivery in order.awaited_deliveries() {
+            let is_gone = query::user(state, delivery.seller)?.is_none_or(|seller| !seller.in_good_standing());
+            self.stranded.extend(is_gone.then_some((id, delivery.ticket)));
+        }
+        if let Some(request) = query::refund_request(state, id, order)? {
+            for it in request.tickets.iter().filter(|it| it.answer.is_refused()) {
+                let ticket = rows.tickets.get(&it.ticket);
+                let ends_ms = ticket.and_then(|ticket| state.refusal_ends_ms(order, &request, it.ticket, ticket));
+                self.refusal_ends_ms.extend(ends_ms.map(|ends_ms| ((id, it.ticket), ends_ms)));
+            }
+            self.requests.insert(id, request);
+        }
+        self.money_back.extend(MoneyBack::read(state, id, order)?.map(|back| (id, back)));
+        if has_lost_dispute(order, rows.last_payment.as_ref()) {
+            self.charged_back.insert(id);
+        }
+        Ok(())
+    }
+
     /// Reads nothing for an order whose shows ask nothing.
-    fn read_holder_names(
-        &mut self,
-        state: &Ledger,
-        shows: &mut query::LastShow,
-        (id, order): (OrderId, &Order),
-    ) -> Result<(), StoreError> {
-        let mut rows = BTreeMap::new();
+    fn read_holder_names(&mut self, state: &Ledger, rows: &OrderRows) -> Result<(), StoreError> {
+        let OrderRows { id, order, .. } = *rows;
+        let mut of_holders = BTreeMap::new();
         for (at, line) in (0..).zip(&order.lines) {
-            let Some(ticket) = self.tickets.get(&line.ticket).filter(|it| it.allocation.is_some()) else { continue };
+            let Some(ticket) = rows.tickets.get(&line.ticket).filter(|it| it.allocation.is_some()) else { continue };
             let Some(show) = ticket.show else { continue };
-            if shows.required(state, show)?.tagged.questions.is_none() {
+            if rows.show(state, show)?.tagged.questions.is_none() {
                 continue;
             }
             let holder = ticket.custody.holder.filter(|_| ticket.bought_by() == Some(id)).unwrap_or(order.user);
-            let answers = match rows.entry(holder) {
+            let answers = match of_holders.entry(holder) {
                 Entry::Occupied(row) => row.into_mut(),
                 Entry::Vacant(row) => row.insert(query::answers_of(state, holder, id)?),
             };
@@ -259,7 +262,7 @@ impl OrderDetails {
 
     /// Returns whether the show, date or seat of a ticket has changed since this order bought it.
     pub fn is_changed_after_sale(&self, order: OrderId, ticket: TicketId) -> bool {
-        self.tickets.get(&ticket).is_some_and(|it| it.changed_after_sale && it.holding == Holding::Sold { order })
+        self.tickets.get(&ticket).is_some_and(|it| is_changed_after_sale(order, it))
     }
 
     /// Returns whether the payer has transferred, listed or resold a ticket of the order.
@@ -332,6 +335,10 @@ impl OrderDetails {
         shown.extend(self.holder_names.values().flat_map(|(_, name)| name.bytes()));
         xxh3_64(&shown)
     }
+}
+
+fn is_changed_after_sale(order: OrderId, ticket: &Ticket) -> bool {
+    ticket.changed_after_sale && ticket.holding == Holding::Sold { order }
 }
 
 /// Returns the cancelled orders that have an unsettled charge whose payment a restore has lost. Such a charge has no

@@ -7,10 +7,12 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Command, Service};
-use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Customer, CustomerLine, Permission, Sale};
-use holdfast_ledger::id::OrderId;
+use holdfast_ledger::entities::{
+    Booking, BookingKind, BookingMethod, Customer, CustomerLine, Permission, Sale, Ticket,
+};
+use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::query::{self, BookingRecord};
+use holdfast_ledger::query::{self, BookingRecord, OrderRows};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::bookings::{BookingLineView, CorrectionView, CustomerLineView, RateView, ReceiptKind, ReceiptView};
 use holdfast_model::days::DaysView;
@@ -69,12 +71,19 @@ fn seat(Sale { show, details, zone, .. }: Sale, admits: DaysView) -> SeatView<'s
 }
 
 pub(super) fn read_booking_lines(state: &Ledger, record: BookingRecord) -> Result<Vec<BookingLineView>, StoreError> {
+    let mut shows = query::LastShow::default();
+    booking_lines(record, |id| shows.ticket(state, id))
+}
+
+fn booking_lines(
+    record: BookingRecord,
+    mut ticket: impl FnMut(TicketId) -> Result<Option<Ticket>, StoreError>,
+) -> Result<Vec<BookingLineView>, StoreError> {
     let BookingRecord { booking, sales, discounts, seasons, .. } = record;
     let mut views = Vec::with_capacity(sales.len());
-    let mut shows = query::LastShow::default();
     for (((line, (sale, terms)), discount), season) in booking.lines.iter().zip(sales).zip(discounts).zip(seasons) {
         let [net, tax, gross] = amounts(line.gross_minor, line.tax_minor, booking.currency);
-        let admits = days_of_sale(state, &mut shows, line.ticket, &sale)?;
+        let admits = days_of_sale(ticket(line.ticket)?, &sale);
         views.push(BookingLineView {
             ticket_id: line.ticket,
             title: sale.title.clone(),
@@ -109,10 +118,9 @@ fn cancelled_by(reversal: &Booking, earlier: &[Booking]) -> Option<String> {
 }
 
 /// Returns the documents of those bookings of an order that have a number.
-fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec<ReceiptView>, StoreError> {
+fn documents(state: &Ledger, rows: &OrderRows, bookings: &[Booking]) -> Result<Vec<ReceiptView>, StoreError> {
+    let OrderRows { id: order, order: row, .. } = *rows;
     let mut views = Vec::new();
-    let has_documents = bookings.iter().any(|booking| booking.receipt.is_some());
-    let Some(row) = has_documents.then(|| query::order(state, order)).transpose()?.flatten() else { return Ok(views) };
     for (at, booking) in bookings.iter().enumerate() {
         let Some(number) = booking.receipt else { continue };
         let (kind, cause) = match booking.kind {
@@ -123,7 +131,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
         let first = bookings.iter().find(|sale| sale.seller == booking.seller).and_then(|sale| sale.receipt);
         let seller = query::issuer(state, booking)?;
         let [net, tax, gross] = amounts(booking.gross_minor(), booking.tax_minor(), booking.currency);
-        let Customer { text, tagged } = query::receipt_customer(state, order, &row, booking)?.unwrap_or_default();
+        let Customer { text, tagged } = query::receipt_customer(state, order, row, booking)?.unwrap_or_default();
         views.push(ReceiptView {
             kind,
             series: number.series_name(),
@@ -147,22 +155,28 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
                 corrected_at: rfc3339(it.time_ms),
                 customer_lines: customer_lines(it.lines),
             }),
-            correctable: booking.kind == BookingKind::Sale
-                && query::has_present_customer(state, (order, &row), booking)?,
+            correctable: booking.kind == BookingKind::Sale && query::has_present_customer(state, rows, booking)?,
             refund_id: booking.refund,
             currency: booking.currency,
             net,
             tax,
             gross,
             rates: rates(booking),
-            lines: read_booking_lines(state, query::receipt_record(state, (order, &row), at, booking.clone())?)?,
+            lines: booking_lines(query::receipt_record(state, rows, at, booking.clone())?, |id| {
+                rows.ticket(state, id)
+            })?,
         });
     }
     Ok(views)
 }
 
+/// Returns all documents of an order, as its buyer sees them.
+pub fn all(state: &Ledger, rows: &OrderRows) -> Result<Vec<ReceiptView>, StoreError> {
+    documents(state, rows, &query::bookings_of_order(state, rows.id)?)
+}
+
 /// Returns the documents that a caller may see: all for the buyer, and for staff those of their organiser.
-pub fn visible(state: &Ledger, id: OrderId, caller: &Caller) -> Result<Result<Vec<ReceiptView>, ApiError>, StoreError> {
+fn visible(state: &Ledger, id: OrderId, caller: &Caller) -> Result<Result<Vec<ReceiptView>, ApiError>, StoreError> {
     let Some(order) = query::order(state, id)? else { return Ok(Err(ApiError::not_found("order_not_found"))) };
     // A user's own purchases need the scope `read`.
     let reads_own = caller.check_scope(Need::Read);
@@ -176,7 +190,7 @@ pub fn visible(state: &Ledger, id: OrderId, caller: &Caller) -> Result<Result<Ve
     if !is_buyer && bookings.is_empty() {
         return Ok(reads_own.and(Err(ApiError::not_owner())));
     }
-    let mut views = documents(state, id, &bookings)?;
+    let mut views = documents(state, &OrderRows::read(state, id, &order)?, &bookings)?;
     if !is_buyer && !caller.sees_buyers() {
         for view in &mut views {
             view.customer = None;
@@ -244,6 +258,10 @@ pub async fn receipts_to_send(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let id: OrderId = path_id(&id, "id")?;
-    let seen = app.read(freshness, |state| documents(state, id, &query::bookings_of_order(state, id)?)).await?;
+    let read = |state: &Ledger| match query::order(state, id)? {
+        Some(order) => all(state, &OrderRows::read(state, id, &order)?),
+        None => Ok(Vec::new()),
+    };
+    let seen = app.read(freshness, read).await?;
     Ok(json(StatusCode::OK, &seen.value, seen.index))
 }

@@ -1,11 +1,13 @@
 //! An order with all its parts in one read, so that they cannot contradict each other.
 
+use std::sync::Arc;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::card_amounts;
 use holdfast_ledger::entities::{CancelReason, Order, OrderStatus, Payment, PaymentMethod, PaymentStatus, TaxRate};
 use holdfast_ledger::id::{OrderId, PaymentId};
-use holdfast_ledger::query;
+use holdfast_ledger::query::{self, OrderRows};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::bank_transfers::{BankOfferView, PaymentRequestView};
 use holdfast_model::bookings::ReceiptView;
@@ -69,7 +71,7 @@ async fn whole_order(
         awaits_lost_payment: parts.awaits_lost_payment,
         tickets: parts.held.iter().flat_map(|held| held.views(&app, false)).collect(),
         history: parts.history,
-        receipts: parts.receipts?,
+        receipts: parts.receipts,
         email: parts.email,
         payment_methods: parts.methods.iter().map(|method| method.name().into()).collect(),
         bank_offer: parts.bank_offer,
@@ -92,7 +94,7 @@ struct Parts {
     attempts_left: u32,
     held: Option<HeldOrder>,
     history: Vec<ChangeView>,
-    receipts: Result<Vec<ReceiptView>, ApiError>,
+    receipts: Vec<ReceiptView>,
     email: OrderEmail,
     methods: Vec<PaymentMethod>,
     bank_offer: Option<BankOfferView>,
@@ -104,13 +106,16 @@ struct Parts {
 
 impl Parts {
     fn read(app: &App, state: &Ledger, caller: &Caller, id: OrderId, order: &Order) -> Result<Parts, StoreError> {
+        let rows = OrderRows::read(state, id, order)?;
+        let history = query::order_history(state, id, order)?;
         let held = match order.status {
-            OrderStatus::Complete => query::held_of_order(state, caller.signed_in.user, id, state.meta().now_ms)?,
+            OrderStatus::Complete => Some(query::held_in(state, caller.signed_in.user, &rows, state.meta().now_ms)?),
             _ => None,
         };
-        let details = OrderDetails::read(state, &[(id, order)])?;
-        let show = order.season().map(|season| season.dates[0]).or_else(|| details.only_show());
-        let show = show.map_or(Ok(None), |show| Detailed::read(app, state, show, Some(caller)))?;
+        let show = match order.season().map(|season| season.dates[0]).or_else(|| rows.only_show()) {
+            Some(id) => Detailed::of(app, state, (id, Arc::unwrap_or_clone(rows.show(state, id)?)), Some(caller))?,
+            None => None,
+        };
         Ok(Parts {
             bank_offer: show
                 .as_ref()
@@ -118,30 +123,30 @@ impl Parts {
                 .map_or(Ok(None), |show| show.bank_offer(state, order))?,
             payment_request: read_payment_request(state, id, order)?,
             show,
-            details,
             pending_order: pending_order(state, order)?.filter(|_| !caller.is_by_link()),
-            payment: match order.payments.last() {
-                Some(&last) => query::payment(state, last)?.map(|payment| (last, payment)),
-                None => None,
-            },
-            late_payments: late_payments(state, order)?,
+            payment: order.payments.last().copied().zip(rows.last_payment.clone()),
+            late_payments: late_payments(state, &rows)?,
             awaits_lost_payment: !order.is_sold() && has_charge_in_transit(state, id)?,
             attempts_left: payments::attempts_left(order, &state.meta().policy),
-            held: held.map(|held| HeldOrder::read(state, held)).transpose()?,
-            history: query::order_history(state, id, order)?.iter().map(history::view).collect(),
-            receipts: receipts::visible(state, id, caller)?,
+            held: held.map(|held| HeldOrder::with_history(state, held, &history)).transpose()?,
+            history: history.iter().map(history::view).collect(),
+            receipts: receipts::all(state, &rows)?,
             email: read_order_email(state, caller, id)?,
             renewals: read_renewals(state, (id, order), app.time_of(state).now_ms)?,
             methods: query::methods_of_order(state, order)?,
-            answers: answers::views(state, (id, order), Some(order.user), app.time_of(state).now_ms)?,
+            answers: match rows.has_questions() {
+                true => answers::views(state, (id, order), Some(order.user), app.time_of(state).now_ms)?,
+                false => Vec::new(),
+            },
+            details: OrderDetails::of_rows(state, rows)?,
         })
     }
 }
 
-fn late_payments(state: &Ledger, order: &Order) -> Result<Vec<(PaymentId, Payment)>, StoreError> {
+fn late_payments(state: &Ledger, rows: &OrderRows) -> Result<Vec<(PaymentId, Payment)>, StoreError> {
     let mut late = Vec::new();
-    for id in order.all_payments() {
-        late.extend(query::payment(state, id)?.filter(|it| it.tagged.late_money.is_some()).map(|it| (id, it)));
+    for id in rows.order.all_payments() {
+        late.extend(rows.payment(state, id)?.filter(|it| it.tagged.late_money.is_some()).map(|it| (id, it)));
     }
     Ok(late)
 }

@@ -7,10 +7,10 @@ use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::{OrderId, RequestId, TicketId, UserId, WebhookId};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::orders::OrderView;
 use holdfast_model::services::ServiceWebhook;
 use holdfast_model::services::{ContactView, LinkView};
-use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -79,42 +79,44 @@ pub async fn contact(
             Subject::Named(ids.split_terminator(',').map(|id| path_id(id, "about")).collect::<Result<_, _>>()?)
         }
     };
-    contact_for(&app, path_id(&id, "id")?, &subject, freshness).await
+    let id = path_id(&id, "id")?;
+    let seen = app.read(freshness, |state| Contact::read(state, id, &subject)).await?;
+    let contact = seen.value.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index))?;
+    Ok(json(StatusCode::OK, &contact.view(&app), seen.index))
 }
 
-/// Responds with a user's contact details, for an email about `subject`.
-pub(super) async fn contact_for(
-    app: &App,
-    id: UserId,
-    subject: &Subject,
-    freshness: Consistency,
-) -> Result<Response, ApiError> {
-    let read = |state: &Ledger| {
-        let user = query::user(state, id)?;
-        let reach = user.as_ref().and_then(|user| user.guest).map(|_| Reach::of(state, id, subject)).transpose()?;
-        Ok((user, reach, query::personal(state, id)?, query::summary_choice(state, id)?, query::organiser(state, id)?))
-    };
-    let seen = app.read(freshness, read).await?;
-    let (user, reach, personal, summary, organiser) = seen.value;
-    let user = user.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index))?;
-    let email = personal.map(|personal| personal.email);
-    let guest_link_proves = reach.as_ref().is_some_and(|reach| reach.proves);
-    let contact = email.as_deref().filter(|email| !email.is_empty()).zip(reach);
-    let guest_link = contact.map(|(email, reach)| guest_link(app, id, email, reach));
-    let sales_summary_since = summary.map(|choice| rfc3339(choice.since_ms));
-    let view = ContactView {
-        id,
-        email,
-        verified: user.verified,
-        banned: user.banned,
-        erased: user.erased,
-        approved: organiser.approved,
-        language: user.tagged.language.map(Into::into),
-        guest_link,
-        guest_link_proves,
-        sales_summary_since,
-    };
-    Ok(json(StatusCode::OK, &view, seen.index))
+/// A user's contact details, before a guest's link is signed.
+pub(super) struct Contact {
+    view: ContactView,
+    reach: Option<Reach>,
+    pub is_in_good_standing: bool,
+}
+
+impl Contact {
+    /// Reads them for an email about `subject`.
+    pub fn read(state: &Ledger, id: UserId, subject: &Subject) -> Result<Option<Contact>, StoreError> {
+        let Some(user) = query::user(state, id)? else { return Ok(None) };
+        let reach = user.guest.map(|_| Reach::of(state, id, subject)).transpose()?;
+        let view = ContactView {
+            id,
+            email: query::personal(state, id)?.map(|personal| personal.email),
+            verified: user.verified,
+            banned: user.banned,
+            erased: user.erased,
+            approved: query::organiser(state, id)?.approved,
+            language: user.tagged.language.map(Into::into),
+            guest_link: None,
+            guest_link_proves: reach.as_ref().is_some_and(|reach| reach.proves),
+            sales_summary_since: query::summary_choice(state, id)?.map(|choice| rfc3339(choice.since_ms)),
+        };
+        Ok(Some(Contact { view, reach, is_in_good_standing: user.in_good_standing() }))
+    }
+
+    pub fn view(self, app: &App) -> ContactView {
+        let Contact { view, reach, .. } = self;
+        let contact = view.email.as_deref().filter(|email| !email.is_empty()).zip(reach);
+        ContactView { guest_link: contact.map(|(email, reach)| guest_link(app, view.id, email, reach)), ..view }
+    }
 }
 
 request! {

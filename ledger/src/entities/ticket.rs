@@ -80,6 +80,9 @@ pub struct Ticket {
     /// The slot of its category, with its times. Read from the show, and never stored.
     #[serde(skip)]
     pub slot: Option<(Slot, Range<u64>)>,
+    /// Its category, if that is a slot. Read by queries, and never stored.
+    #[serde(skip)]
+    pub slot_category: Option<Box<super::Category>>,
     /// The ticket's version at the last correction of its details while a buyer had it. 0 if there was none.
     #[serde(skip)]
     pub details_version: u64,
@@ -167,6 +170,7 @@ impl Ticket {
             lasts_until_ms: None,
             day_spans: Vec::new(),
             slot: None,
+            slot_category: None,
             details_version: 0,
             refunded: None,
             last_changes: Vec::new(),

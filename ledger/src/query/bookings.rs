@@ -1,5 +1,6 @@
 //! Queries about bookings: the receipts of an order, and a seller's sales and refunds in a period.
 
+use super::order_rows::OrderRows;
 use super::pages::{Cursor, List, Page, page_between};
 use crate::entities::{
     Booking, BookingMethod, Category, Customer, CustomerLine, IssueMethod, Issuer, LineTerms, Order, Payment, Question,
@@ -67,16 +68,17 @@ pub fn bookings_of_seller<S: Read>(
 
 /// Adds the descriptions to a booking of an order.
 pub fn booking_record<S: Read>(state: &State<S>, id: OrderId, booking: Booking) -> Result<BookingRecord, StoreError> {
-    record_of(state, (id, &state.row_required::<Order>(Table::Orders, id.as_bytes())?), booking)
+    let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
+    record_of(state, (id, &order), state.last_payment(&order)?.as_ref(), booking)
 }
 
 fn record_of<S: Read>(
     state: &State<S>,
     (id, order): (OrderId, &Order),
+    last_payment: Option<&Payment>,
     booking: Booking,
 ) -> Result<BookingRecord, StoreError> {
-    let payment = order.payments.last().map(|id| state.row_required::<Payment>(Table::Payments, id.as_bytes()));
-    let intent_id = payment.transpose()?.and_then(|payment| payment.intent_id);
+    let intent_id = last_payment.and_then(|payment| payment.intent_id.clone());
     let mut sales = Vec::with_capacity(booking.lines.len());
     for line in &booking.lines {
         let sale: Sale = state.row_required(Table::Sales, &keys::sale(booking.seller, id, line.ticket))?;
@@ -108,11 +110,12 @@ fn record_of<S: Read>(
 /// Like [`booking_record`], with the tickets that the order had when it got its booking with this number.
 pub fn receipt_record<S: Read>(
     state: &State<S>,
-    (id, order): (OrderId, &Order),
+    rows: &OrderRows,
     number: usize,
     booking: Booking,
 ) -> Result<BookingRecord, StoreError> {
-    let mut record = record_of(state, (id, order), booking)?;
+    let order = rows.order;
+    let mut record = record_of(state, (rows.id, order), rows.last_payment.as_ref(), booking)?;
     for (line, (sale, _)) in record.booking.lines.iter_mut().zip(&mut record.sales) {
         let at = order.lines.iter().position(|it| it.ticket == line.ticket);
         if let Some(old) =
@@ -153,16 +156,11 @@ pub fn receipt_customer<S: Read>(
 }
 
 /// Returns whether `CorrectReceipts` has a customer to add to the receipt of a sale.
-pub fn has_present_customer<S: Read>(
-    state: &State<S>,
-    (id, order): (OrderId, &Order),
-    sale: &Booking,
-) -> Result<bool, StoreError> {
-    let mut shows = Vec::new();
-    for show in &order.shows {
-        shows.extend(super::shows::show(state, *show)?.filter(|show| show.organiser == Some(sale.seller)));
-    }
-    Ok(!customer_lines(state, (id, order), &shows, names_its_buyer(order, sale))?.is_empty())
+pub fn has_present_customer<S: Read>(state: &State<S>, rows: &OrderRows, sale: &Booking) -> Result<bool, StoreError> {
+    let shows = rows.order.shows.iter().map(|show| rows.show(state, *show)).collect::<Result<Vec<_>, _>>()?;
+    let own =
+        shows.iter().map(|show| &**show).filter(|show| !show.past.is_deleted && show.organiser == Some(sale.seller));
+    Ok(!customer_lines(state, (rows.id, rows.order), own, names_its_buyer(rows.order, sale))?.is_empty())
 }
 
 /// Returns whether the order's name is the customer of a sale that has no answers for the receipt.

@@ -37,6 +37,7 @@ mod merges;
 mod name_search;
 mod old_prices;
 mod operators;
+mod order_rows;
 mod orders;
 mod organisers;
 mod pages;
@@ -119,6 +120,7 @@ pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
     payments_troubled, users_by_email,
 };
+pub use order_rows::OrderRows;
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use organisers::{
     Organisers, door_of_user, issues_for_approved, may, memberships, organiser_logo, organiser_logo_file, organisers,
@@ -168,12 +170,12 @@ pub use takings::{
 };
 pub use ticket_line::{Position, line_position, place, places_of_user};
 pub use tickets::{
-    LastShow, SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, public_terms, ticket, ticket_by_external_id,
-    tickets_available, tickets_of_seller, tickets_without_show, watchers, watches_of_user,
+    LastShow, SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, present_title, public_terms, ticket,
+    ticket_by_external_id, tickets_available, tickets_of_seller, tickets_without_show, watchers, watches_of_user,
 };
 pub use transfers::{
-    HeldCard, HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer,
-    valid_code, validity,
+    HeldCard, HeldTicket, HeldTickets, held_in, held_of_order, held_ticket, resale, resale_offers, tickets_held,
+    tickets_held_by_payer, transfer, valid_code, validity,
 };
 pub use typos::{shows_with_words, similar_words};
 

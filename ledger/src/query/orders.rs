@@ -1,8 +1,9 @@
 //! Queries about orders and their payments.
 
+use super::order_rows::OrderRows;
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use super::tickets::{LastShow, ticket_required};
-use crate::entities::{Order, Payment, TicketChange};
+use super::tickets::ticket_required;
+use crate::entities::{Order, Payment, Show, TicketChange};
 use crate::entry::tickets::ticket_changes::unseen_in;
 use crate::id::{OrderId, PaymentId, UserId};
 use crate::state::State;
@@ -28,18 +29,13 @@ pub fn orders_of_user<S: Read>(
 }
 
 /// Returns the changes with which the next payment of a live order will be rejected.
-pub fn unseen_changes<S: Read>(
-    state: &State<S>,
-    last_show: &mut LastShow,
-    id: OrderId,
-    order: &Order,
-) -> Result<Vec<TicketChange>, StoreError> {
+pub fn unseen_changes<S: Read>(state: &State<S>, rows: &OrderRows) -> Result<Vec<TicketChange>, StoreError> {
     let mut shows = Vec::new();
-    for show in &order.shows {
-        let row = last_show.required(state, *show)?;
-        shows.extend(row.moved.is_some().then(|| (*show, row.clone())));
+    for show in &rows.order.shows {
+        let row = rows.show(state, *show)?;
+        shows.extend(row.moved.is_some().then(|| (*show, Show::clone(&row))));
     }
-    unseen_in(id, order, &shows, |ticket| ticket_required(state, ticket))
+    unseen_in(rows.id, rows.order, &shows, |ticket| ticket_required(state, ticket))
 }
 
 pub fn payment<S: Read>(state: &State<S>, id: PaymentId) -> Result<Option<Payment>, StoreError> {

@@ -1,12 +1,14 @@
 //! Queries about tickets: single ones, those on sale, a seller's, and watched ones.
 
+use std::sync::Arc;
+
 use super::orders::order;
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use crate::entities::{Category, Holding, IssueMethod, Show, Ticket, User};
+use crate::entities::{Category, Holding, IssueMethod, Resale, Show, Ticket, User};
 use crate::entry::changes::{is_available, is_listed};
 use crate::entry::shows::{describe, title};
 use crate::folding::folded;
-use crate::id::{CategoryId, ShowId, TicketId, UserId};
+use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use crate::money::{Currency, Decimal};
 use crate::state::State;
 use crate::storage::keys;
@@ -39,51 +41,73 @@ pub fn ticket<S: Read>(state: &State<S>, id: TicketId) -> Result<Option<Ticket>,
 
 /// Returns a ticket that another row refers to.
 pub(super) fn ticket_required<S: Read>(state: &State<S>, id: TicketId) -> Result<Ticket, StoreError> {
-    Ok(LastShow::default().current(state, state.row_required(Table::Tickets, id.as_bytes())?)?.0)
+    Ok(LastShow::default().current(state, id, state.row_required(Table::Tickets, id.as_bytes())?)?.0)
 }
 
 /// The show that a query has read last. The tickets of an order mostly have the same one, and its row is large.
 #[derive(Default)]
-pub struct LastShow(Option<(ShowId, Show)>);
+pub struct LastShow(pub(super) Option<(ShowId, Arc<Show>)>);
 
 impl LastShow {
     /// Begins with a show that the caller has read from the same state.
     pub fn new(id: ShowId, show: Show) -> LastShow {
-        LastShow(Some((id, show)))
+        LastShow(Some((id, Arc::new(show))))
     }
 
     /// Returns a show that another row refers to, even if it was deleted.
     pub fn required<S: Read>(&mut self, state: &State<S>, id: ShowId) -> Result<&Show, StoreError> {
+        self.shared(state, id).map(Arc::as_ref)
+    }
+
+    pub(super) fn shared<S: Read>(&mut self, state: &State<S>, id: ShowId) -> Result<&Arc<Show>, StoreError> {
         let last = match self.0.take() {
             Some(last) if last.0 == id => last,
-            _ => (id, state.row_required(Table::Shows, id.as_bytes())?),
+            _ => (id, Arc::new(state.row_required(Table::Shows, id.as_bytes())?)),
         };
         Ok(&self.0.insert(last).1)
     }
 
     pub fn ticket<S: Read>(&mut self, state: &State<S>, id: TicketId) -> Result<Option<Ticket>, StoreError> {
         let Some(ticket) = state.row(Table::Tickets, id.as_bytes())? else { return Ok(None) };
-        self.current(state, ticket).map(|(ticket, exists)| exists.then_some(ticket))
+        self.current(state, id, ticket).map(|(ticket, exists)| exists.then_some(ticket))
     }
 
     /// Returns the ticket of an order's line, even if its category was deleted.
     pub fn ordered_ticket<S: Read>(&mut self, state: &State<S>, id: TicketId) -> Result<Option<Ticket>, StoreError> {
         let Some(ticket) = state.row(Table::Tickets, id.as_bytes())? else { return Ok(None) };
-        Ok(Some(self.current(state, ticket)?.0))
+        Ok(Some(self.current(state, id, ticket)?.0))
     }
 
     /// Fills in what a ticket of an organised show takes from its show and its category. The second value tells
     /// whether the ticket [exists](Show::has_ticket).
-    fn current<S: Read>(&mut self, state: &State<S>, mut ticket: Ticket) -> Result<(Ticket, bool), StoreError> {
+    fn current<S: Read>(
+        &mut self,
+        state: &State<S>,
+        id: TicketId,
+        mut ticket: Ticket,
+    ) -> Result<(Ticket, bool), StoreError> {
         let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok((ticket, true)) };
         let show = self.required(state, show)?;
         describe(&mut ticket, show);
-        if ticket.holding == Holding::Free && ticket.is_in_stock() {
+        let is_on_sale = ticket.holding == Holding::Free && ticket.is_in_stock();
+        if is_on_sale || ticket.slot.is_some() {
             let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
-            (ticket.title, ticket.price_minor) = (title(show, &category, None), category.price_minor);
-        } else if ticket.slot.is_some() {
-            let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
-            if let Some(title) = with_present_time(&ticket.title, &show.details.name, &category.name) {
+            if is_on_sale {
+                (ticket.title, ticket.price_minor) = (title(show, &category, None), category.price_minor);
+            }
+            ticket.slot_category = ticket.slot.is_some().then(|| Box::new(category));
+        }
+        if !is_on_sale && ticket.slot.is_some() {
+            let line = match ticket.holding {
+                Holding::Locked { order } | Holding::Sold { order } => Some((order, id)),
+                _ => match ticket.resale_of {
+                    Some(of) => {
+                        state.row::<Resale>(Table::Resales, of.resale.as_bytes())?.map(|it| (it.order, of.ticket))
+                    }
+                    None => None,
+                },
+            };
+            if let Some(title) = present_title(state, show, &ticket, &ticket.title, line)? {
                 ticket.title = title;
             }
         }
@@ -92,12 +116,21 @@ impl LastShow {
     }
 }
 
-/// Returns a title with the present name of its slot, if both name a time. A move to another hour renames such slots.
-fn with_present_time(title: &str, show: &str, slot: &str) -> Option<String> {
-    let is_time = |name: &str| matches!(name.as_bytes(), [b'0'..=b'2', b'0'..=b'9', b':', b'0'..=b'5', b'0'..=b'9']);
-    let (time, price) = title.strip_prefix(show)?.strip_prefix(", ")?.split_at_checked(slot.len())?;
-    let is_whole = price.is_empty() || price.starts_with(" (");
-    (is_whole && is_time(time) && is_time(slot)).then(|| format!("{show}, {slot}{price}"))
+/// Returns the title that a ticket got at its lock with the present names of its show and its slot, or `None` if it has
+/// them. A move to another hour renames slots. `line` is the order that has the name of its price, with the ticket there.
+pub fn present_title<S: Read>(
+    state: &State<S>,
+    show: &Show,
+    ticket: &Ticket,
+    locked_as: &str,
+    line: Option<(OrderId, TicketId)>,
+) -> Result<Option<String>, StoreError> {
+    let retitled = show.retitled(locked_as);
+    let is_renamed = |slot: &&Category| !retitled.as_deref().unwrap_or(locked_as).starts_with(&title(show, slot, None));
+    let Some(slot) = ticket.slot_category.as_deref().filter(is_renamed) else { return Ok(retitled) };
+    let row = line.map_or(Ok(None), |(id, _)| order(state, id))?;
+    let terms = row.as_ref().zip(line).and_then(|(row, (_, id))| row.terms.get(row.line_of(id)? as usize));
+    Ok(Some(title(show, slot, terms.and_then(|terms| terms.price_name.as_deref()))))
 }
 
 /// Returns the ledger time at which the lock or offer on a ticket ends, or `None` for a free or sold ticket.

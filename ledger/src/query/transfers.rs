@@ -1,8 +1,11 @@
 //! Queries about who holds a ticket, and about transfers and resales.
 
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::answers::{TicketQuestions, ticket_questions};
+use super::order_rows::OrderRows;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::{LastShow, ticket_required};
 use crate::entities::{Admission, Card, Offer, Order, OrderStatus, Resale, Ticket, Transfer, TransferStatus, User};
@@ -30,17 +33,8 @@ fn purchase<S: Read>(state: &State<S>, id: TicketId, order: Option<OrderId>) -> 
     let Some(ticket) = shows.ticket(state, id)? else { return Ok(None) };
     let Some(order_id) = order.or(ticket.bought_by()) else { return Ok(None) };
     let Some(order) = super::orders::order(state, order_id)? else { return Ok(None) };
-    with_show(state, &mut shows, (id, ticket), (order_id, order)).map(Some)
-}
-
-fn with_show<S: Read>(
-    state: &State<S>,
-    shows: &mut LastShow,
-    ticket: (TicketId, Ticket),
-    order: (OrderId, Order),
-) -> Result<Purchase, StoreError> {
-    let show = ticket.1.show.map(|show| shows.required(state, show).cloned()).transpose()?;
-    Purchase::read(state, ticket, order, show, true)
+    let show = ticket.show.map(|show| shows.required(state, show).cloned()).transpose()?;
+    Purchase::read(state, (id, ticket), (order_id, order), show, true).map(Some)
 }
 
 /// Returns whether a code is valid.
@@ -159,15 +153,37 @@ pub fn held_of_order<S: Read>(
     now_ms: u64,
 ) -> Result<Option<HeldTickets>, StoreError> {
     let Some(row) = super::orders::order(state, order)? else { return Ok(None) };
-    let (mut tickets, mut shows) = (Vec::new(), LastShow::default());
-    if row.status == OrderStatus::Complete {
-        for (line, refundable_minor) in row.lines.iter().zip(state.refundable_lines(order, &row)?) {
-            let Some(ticket) = shows.ticket(state, line.ticket)? else { continue };
-            let sold = with_show(state, &mut shows, (line.ticket, ticket), (order, row.clone()))?;
+    if row.status != OrderStatus::Complete {
+        return Ok(Some(HeldTickets { order, row, tickets: Vec::new() }));
+    }
+    held_in(state, user, &OrderRows::read(state, order, &row)?, now_ms).map(Some)
+}
+
+/// Like [`held_of_order`], for a caller who has read the order's rows.
+pub fn held_in<S: Read>(
+    state: &State<S>,
+    user: UserId,
+    rows: &OrderRows,
+    now_ms: u64,
+) -> Result<HeldTickets, StoreError> {
+    let (order, mut tickets) = (rows.order, Vec::new());
+    if order.status == OrderStatus::Complete {
+        for (line, refundable_minor) in order.lines.iter().zip(state.refundable_lines(rows.id, order)?) {
+            let Some(ticket) = rows.existing(line.ticket) else { continue };
+            let sold = Purchase {
+                id: line.ticket,
+                ticket: ticket.clone(),
+                order_id: rows.id,
+                order: order.clone(),
+                show: ticket.show.map(|show| rows.show(state, show).map(Arc::unwrap_or_clone)).transpose()?,
+                admission: rows.admissions.get(&line.ticket).cloned(),
+                payment: rows.last_payment.clone(),
+                counts_lost_dispute: true,
+            };
             tickets.extend(held(state, user, sold, refundable_minor, now_ms)?);
         }
     }
-    Ok(Some(HeldTickets { order, row, tickets }))
+    Ok(HeldTickets { order: rows.id, row: order.clone(), tickets })
 }
 
 /// Returns the tickets that a user has bought or received and still holds, by order, newest first. `limit` counts
@@ -179,6 +195,29 @@ pub fn tickets_held<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<HeldTickets>, StoreError> {
+    page_of_held(state, user, (after, limit), |order| held_of_order(state, user, order, now_ms))
+}
+
+/// Returns the first page of [`tickets_held`] for the payer of an order, which is not read again.
+pub fn tickets_held_by_payer<S: Read>(
+    state: &State<S>,
+    rows: &OrderRows,
+    now_ms: u64,
+    limit: usize,
+) -> Result<Page<HeldTickets>, StoreError> {
+    let user = rows.order.user;
+    page_of_held(state, user, (None, limit), |order| match order == rows.id {
+        true => held_in(state, user, rows, now_ms).map(Some),
+        false => held_of_order(state, user, order, now_ms),
+    })
+}
+
+fn page_of_held<S: Read>(
+    state: &State<S>,
+    user: UserId,
+    (after, limit): (Option<&Cursor>, usize),
+    held_of: impl Fn(OrderId) -> Result<Option<HeldTickets>, StoreError>,
+) -> Result<Page<HeldTickets>, StoreError> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
     let (mut rows, mut last) = (Vec::new(), after.cloned());
     for _ in 0..PAGE_SCAN_MAX {
@@ -186,7 +225,7 @@ pub fn tickets_held<S: Read>(
         if rows.len() == limit {
             break;
         }
-        rows.extend(held_of_order(state, user, order, now_ms)?.filter(|held| !held.tickets.is_empty()));
+        rows.extend(held_of(order)?.filter(|held| !held.tickets.is_empty()));
         last = Some(Cursor::at(&keys::pair(user.0, order.0)));
     }
     Ok(Page { rows, next: last })
@@ -213,12 +252,13 @@ pub fn resale_offers<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(TicketId, Ticket)>, StoreError> {
-    let row = super::shows::show(state, show)?;
+    let row = OnceCell::new();
     let list = List { table: Table::ResaleOffers, prefix: show.as_bytes(), order: Direction::Ascending };
     page(state, &list, after, limit, |key| {
         let id = TicketId(id_at_end(list.table, key)?);
         let ticket = ticket_required(state, id)?;
         let seller: User = state.row_required(Table::Users, ticket.seller.as_bytes())?;
+        let row = row.get_or_init(|| super::shows::show(state, show)).as_ref().map_err(StoreError::clone)?;
         let is_on_sale =
             seller.in_good_standing() && resale_end_ms(&ticket, row.as_ref(), now_ms, state.meta.version).is_ok();
         Ok(is_on_sale.then_some((id, ticket)))

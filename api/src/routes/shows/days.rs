@@ -1,12 +1,8 @@
 //! Builds the representations of days.
 
-use holdfast_ledger::entities::{DaySpan, Days, Sale, Show};
-use holdfast_ledger::id::TicketId;
-use holdfast_ledger::query;
-use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::entities::{DaySpan, Days, Sale, Show, Ticket};
 use holdfast_model::days::{DayView, DaysView};
 
-use crate::app::Ledger;
 use crate::routes::door::entry_window::zone_of;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1_000;
@@ -33,13 +29,8 @@ pub fn all_day_views(show: &Show) -> Vec<DayView> {
 }
 
 /// Returns the days of a ticket for the start that its sale names, so a later move changes no receipt.
-pub fn days_of_sale(
-    state: &Ledger,
-    shows: &mut query::LastShow,
-    ticket: TicketId,
-    sale: &Sale,
-) -> Result<DaysView, StoreError> {
-    let Some(mut ticket) = shows.ticket(state, ticket)? else { return Ok(DaysView::default()) };
+pub fn days_of_sale(ticket: Option<Ticket>, sale: &Sale) -> DaysView {
+    let Some(mut ticket) = ticket else { return DaysView::default() };
     if let Some((then_ms, now_ms)) = sale.details.starts_ms.zip(ticket.details.starts_ms) {
         ticket.day_spans.iter_mut().for_each(|span| *span = moved(*span, now_ms, then_ms));
     }
@@ -47,5 +38,5 @@ pub fn days_of_sale(
     if let Some(starts_ms) = ticket.slot.take().and(sale.details.starts_ms) {
         ticket.day_spans = vec![DaySpan { number: 1, date_ms: starts_ms, starts_ms, ends_ms: None }];
     }
-    Ok(DaysView::of(&ticket))
+    DaysView::of(&ticket)
 }

@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{BankAccess, BankOffer, Category, Order, OrderStatus, Permission, ShowStatus};
+use holdfast_ledger::entities::{BankAccess, BankOffer, Category, Order, OrderStatus, Permission, Show, ShowStatus};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query::{self, KnownCode};
@@ -24,7 +24,7 @@ use super::body::ShowBody;
 use super::days::all_day_views;
 use super::productions::{AllDatesQuery, creation, revision};
 use super::view::{StockedShow, show_view};
-use super::visibility::{found, own_show, visible};
+use super::visibility::{found, if_visible, own_show};
 use crate::app::{App, Done, Ledger, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
@@ -62,7 +62,17 @@ impl Detailed {
         id: ShowId,
         reader: Option<&Caller>,
     ) -> Result<Option<Detailed>, StoreError> {
-        let Some(show) = visible(state, id, reader)? else { return Ok(None) };
+        query::show(state, id)?.map_or(Ok(None), |show| Detailed::of(app, state, (id, show), reader))
+    }
+
+    /// Like [`Detailed::read`], for a caller who has the show's row.
+    pub fn of(
+        app: &App,
+        state: &Ledger,
+        (id, show): (ShowId, Show),
+        reader: Option<&Caller>,
+    ) -> Result<Option<Detailed>, StoreError> {
+        let Some(show) = if_visible(state, show, reader)? else { return Ok(None) };
         let categories = query::categories(state, &show)?;
         let is_staff = match reader.zip(show.organiser) {
             Some((caller, organiser)) => query::may(state, caller.principal(), organiser, Permission::View)?,

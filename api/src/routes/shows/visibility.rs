@@ -13,8 +13,13 @@ use crate::wire::error::{ApiError, refused};
 
 /// Returns a show, unless it is somebody else's draft.
 pub fn visible(state: &Ledger, id: ShowId, reader: Option<&Caller>) -> Result<Option<Show>, StoreError> {
-    let Some(show) = query::show(state, id)? else { return Ok(None) };
+    query::show(state, id)?.map_or(Ok(None), |show| if_visible(state, show, reader))
+}
+
+/// Like [`visible`], for a caller who has the show's row.
+pub fn if_visible(state: &Ledger, show: Show, reader: Option<&Caller>) -> Result<Option<Show>, StoreError> {
     let is_visible = match reader {
+        _ if show.past.is_deleted => false,
         _ if show.status != ShowStatus::Draft => true,
         Some(reader) => permit(state, reader, &show, Permission::View)?.is_ok(),
         None => false,

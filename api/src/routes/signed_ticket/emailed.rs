@@ -10,7 +10,7 @@ use holdfast_events::wire::Price;
 use holdfast_ledger::command::Service;
 use holdfast_ledger::id::{ShowId, TicketId, UserId};
 use holdfast_ledger::limits::{GUEST_ORDERS_MAX, ORDER_TICKETS_MAX};
-use holdfast_ledger::query::{self, HeldTicket, HeldTickets, LastShow};
+use holdfast_ledger::query::{self, HeldTicket, HeldTickets, LastShow, OrderRows};
 use holdfast_ledger::show_times::CURRENT_MS;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
@@ -34,13 +34,13 @@ const NEWEST_ORDERS_MAX: usize = GUEST_ORDERS_MAX as usize;
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-pub struct TicketsQuery {
+pub(super) struct TicketsQuery {
     /// At most 100 ids of tickets, separated by commas.
-    pub ids: Option<String>,
+    ids: Option<String>,
     /// `true`: in place of `ids`, up to 100 tickets of the user's newest orders whose events are not over.
-    pub upcoming: Option<bool>,
+    upcoming: Option<bool>,
     /// `true`: up to 100 other tickets that the user holds for the same organised shows follow.
-    pub others: Option<bool>,
+    others: Option<bool>,
 }
 
 fn upcoming_tickets(orders: &[HeldTickets], now_ms: u64) -> Vec<TicketId> {
@@ -60,7 +60,7 @@ fn has_organised_ticket(state: &Ledger, tickets: &[TicketId]) -> Result<bool, St
     Ok(false)
 }
 
-struct Pass {
+pub struct Pass {
     held: HeldTicket,
     calendar: CalendarKey,
     /// `None` for a loose ticket.
@@ -77,22 +77,47 @@ fn other_tickets(orders: &[HeldTickets], passes: &[Pass]) -> Vec<TicketId> {
 }
 
 impl Pass {
-    /// Returns the tickets that the user holds, and whose codes are neither void nor suspended by a resale. Those in
-    /// `known` are not read again.
-    fn read_all(
+    /// Returns what [`emailed`] returns for an order's payer and tickets, with `others`.
+    pub fn of_order(state: &Ledger, rows: &OrderRows) -> Result<Vec<Pass>, StoreError> {
+        let (user, now_ms) = (rows.order.user, state.meta().now_ms);
+        let known = match rows.tickets.values().any(|ticket| ticket.allocation.is_some()) {
+            true => query::tickets_held_by_payer(state, rows, now_ms, NEWEST_ORDERS_MAX)?.rows,
+            false => vec![query::held_in(state, user, rows, now_ms)?],
+        };
+        let ids: Vec<_> = rows.order.lines.iter().map(|line| line.ticket).collect();
+        Pass::with_others(state, rows.last_show(), user, &ids, &known)
+    }
+
+    /// Like [`Pass::read_all`]. The other tickets in `known` for the same organised shows follow.
+    fn with_others(
         state: &Ledger,
+        mut shows: LastShow,
         user: UserId,
         ids: &[TicketId],
         known: &[HeldTickets],
     ) -> Result<Vec<Pass>, StoreError> {
-        let (mut passes, mut shows) = (Vec::new(), LastShow::default());
+        let mut passes = Pass::read_all(state, &mut shows, user, ids, known)?;
+        passes.extend(Pass::read_all(state, &mut shows, user, &other_tickets(known, &passes), known)?);
+        Ok(passes)
+    }
+
+    /// Returns the tickets that the user holds, and whose codes are neither void nor suspended by a resale. Those in
+    /// `known` are not read again.
+    fn read_all(
+        state: &Ledger,
+        shows: &mut LastShow,
+        user: UserId,
+        ids: &[TicketId],
+        known: &[HeldTickets],
+    ) -> Result<Vec<Pass>, StoreError> {
+        let mut passes = Vec::new();
         for id in ids {
             let mut tickets = known.iter().flat_map(|order| &order.tickets);
             let held = match tickets.find(|held| held.code.ticket == *id) {
                 Some(held) => Some(held.clone()),
                 None => query::held_ticket(state, user, *id, state.meta().now_ms)?,
             };
-            passes.extend(held.map(|held| Pass::read(state, &mut shows, held)).transpose()?);
+            passes.extend(held.map(|held| Pass::read(state, shows, held)).transpose()?);
         }
         passes.retain(|pass| pass.held.no_code().is_none());
         Ok(passes)
@@ -108,7 +133,7 @@ impl Pass {
         Ok(Pass { held, calendar, organised_show })
     }
 
-    fn view(&self, app: &App) -> PassView<'_> {
+    pub fn view(&self, app: &App) -> PassView<'_> {
         let Pass { held, calendar, .. } = self;
         PassView {
             ticket_id: held.code.ticket,
@@ -133,7 +158,7 @@ impl Pass {
     params(TicketsQuery, ReadQuery),
     responses((status = 200, description = "The tickets, in the order of `ids`", body = Vec<PassView>))
 )]
-pub async fn emailed(
+pub(super) async fn emailed(
     State(app): State<App>,
     caller: ServiceCaller,
     PathText(id): PathText,
@@ -154,11 +179,10 @@ pub async fn emailed(
             false => Vec::new(),
         };
         let ids = if upcoming == Some(true) { upcoming_tickets(&newest, now_ms) } else { ids.clone() };
-        let mut passes = Pass::read_all(state, user, &ids, &newest)?;
-        if others == Some(true) {
-            passes.extend(Pass::read_all(state, user, &other_tickets(&newest, &passes), &newest)?);
+        match others == Some(true) {
+            true => Pass::with_others(state, LastShow::default(), user, &ids, &newest),
+            false => Pass::read_all(state, &mut LastShow::default(), user, &ids, &newest),
         }
-        Ok(passes)
     };
     let seen = app.read(freshness, read).await?;
     Ok(json(StatusCode::OK, &seen.value.iter().map(|pass| pass.view(&app)).collect::<Vec<_>>(), seen.index))

@@ -8,7 +8,7 @@ use axum::response::Response;
 use holdfast_events::order_number::order_number;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::entities::{Holding, OrderStatus};
+use holdfast_ledger::entities::{Change, Holding, OrderStatus};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::query::{self, Cursor, HeldTicket, HeldTickets, Page};
 use holdfast_ledger::storage::store::StoreError;
@@ -107,9 +107,15 @@ pub struct HeldOrder {
 
 impl HeldOrder {
     pub fn read(state: &Ledger, held: HeldTickets) -> Result<HeldOrder, StoreError> {
+        let history = query::order_history(state, held.order, &held.row)?;
+        HeldOrder::with_history(state, held, &history)
+    }
+
+    /// Like [`HeldOrder::read`], for a caller who has the order's history.
+    pub fn with_history(state: &Ledger, held: HeldTickets, history: &[(u64, Change)]) -> Result<HeldOrder, StoreError> {
         let category = |it: &HeldTicket| read_line_category(state, &held.row, it.code.ticket, &it.ticket);
         let categories = held.tickets.iter().map(category).collect::<Result<_, _>>()?;
-        Ok(HeldOrder { completion: Completion::read(state, held.order, &held.row)?, categories, held })
+        Ok(HeldOrder { completion: Completion::of(&held.row, history), categories, held })
     }
 
     /// Returns the tickets of an order that `holder` holds, and the log index that was read. The caller has checked who

@@ -18,7 +18,7 @@ mod held;
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_ledger::entities::{Order, OrderStatus};
+use holdfast_ledger::entities::{Change, Order, OrderStatus};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::outcome::Refusal;
@@ -31,7 +31,7 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderValue, header};
 use serde::{Deserialize, Serialize};
 
-pub use self::emailed::{TicketsQuery, emailed};
+pub use self::emailed::Pass;
 pub use self::held::HeldOrder;
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger, ticket_code};
@@ -88,13 +88,16 @@ struct Completion {
 
 impl Completion {
     fn read(state: &Ledger, id: OrderId, order: &Order) -> Result<Completion, StoreError> {
-        let history = query::order_history(state, id, order)?;
+        Ok(Completion::of(order, &query::order_history(state, id, order)?))
+    }
+
+    fn of(order: &Order, history: &[(u64, Change)]) -> Completion {
         let completes = |event_type| matches!(event_type, EventType::OrderCompleted | EventType::OrderReinstated);
         // An order has few changes, and all are kept. Without the change, the index and the time of the lock are used.
-        Ok(match history.iter().rev().find(|(_, change)| completes(change.event_type)) {
+        match history.iter().rev().find(|(_, change)| completes(change.event_type)) {
             Some((_, change)) => Completion { index: change.index, time_ms: change.time_ms },
             None => Completion { index: order.fence.index, time_ms: order.created_ms },
-        })
+        }
     }
 
     /// Returns the signed form of one of the order's tickets.

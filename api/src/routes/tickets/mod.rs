@@ -348,8 +348,7 @@ pub async fn show(
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);
     }
-    let mut view = held_until(views.of(id, &ticket), held_until_ms, seen.time);
-    view.seller_gone = is_gone.then_some(true);
+    let view = views.whole((id, &ticket), (held_until_ms, seen.time), is_gone);
     let mut response = json(StatusCode::OK, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)

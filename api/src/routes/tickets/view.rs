@@ -58,6 +58,16 @@ impl Views {
         }
     }
 
+    /// Returns a ticket as its own route shows it: with the end of its lock, and whether its seller is gone.
+    pub fn whole<'a>(
+        &self,
+        (id, ticket): (TicketId, &'a Ticket),
+        (until_ms, time): (Option<u64>, ReadTime),
+        is_seller_gone: bool,
+    ) -> TicketView<'a> {
+        TicketView { seller_gone: is_seller_gone.then_some(true), ..held_until(self.of(id, ticket), until_ms, time) }
+    }
+
     /// Returns whether the sale of a ticket has ended, although it is neither sold nor withdrawn.
     pub fn has_ended(&self, ticket: &Ticket) -> bool {
         let is_open = !ticket.withdrawn && !matches!(ticket.holding, Holding::Sold { .. });

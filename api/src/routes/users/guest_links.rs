@@ -40,6 +40,8 @@ const FRESH_S: u64 = 3_600;
 pub enum Subject {
     /// These orders, and those of these tickets.
     Named(Vec<Id>),
+    /// An order that the guest has placed.
+    OwnOrder(OrderId),
     /// All tickets of the guest, which are sent again.
     All,
     /// The service has not said.
@@ -65,6 +67,7 @@ impl Reach {
         }
         let orders = match subject {
             Subject::Named(ids) => query::orders_named(state, guest, ids)?,
+            Subject::OwnOrder(id) => vec![*id],
             Subject::All if query::has_asked_for_tickets(state, guest)? => {
                 return Ok(Reach { orders: None, proves: true });
             }

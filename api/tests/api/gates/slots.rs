@@ -4,7 +4,7 @@ use holdfast_testkit::client::Client;
 use holdfast_testkit::shows::Show;
 use serde_json::{Value, json};
 
-use super::{Gate, buy, museum, one_of_each, tickets_of};
+use super::{Gate, museum, one_of_each, tickets_of};
 use crate::shows::{each, rejected};
 
 /// Creates a draft in Berlin, where the clocks go forward on 30 March 2031 and back on 26 October.
@@ -72,9 +72,13 @@ async fn a_move_renames_the_slot_of_a_sold_ticket_but_keeps_its_receipt() {
     let (mut organiser, buyer) = (Client::new().await, Client::new().await);
     organiser.put("/api/organisers/me", json!({"name": "Museum"})).await.is(200);
     let mut show = date(&organiser, "2031-07-05T10:00", None).await;
-    show.category(slot("10:30", 30)).await;
+    let mut category = slot("10:30", 30);
+    category["prices"] = json!([{"name": "Child", "price": 5}]);
+    show.category(category).await;
     show.publish().await;
-    let receipts = format!("/api/orders/{}/receipts", buy(&show, &buyer, 1).await[0]["orderId"].as_str().unwrap());
+    let order = show.order(&buyer, json!({"quantity": 1, "priceName": "Child"})).await.is(201).id();
+    buyer.clone().pay(&order, "tok_visa").await.is(201);
+    let receipts = format!("/api/orders/{order}/receipts");
     let issued = buyer.clone().until(&receipts, |read| read.body[0].is_object()).await.body;
     assert_eq!(each(&issued[0]["lines"][0]["dayTimes"], "date"), ["2031-07-05"]);
     let moved = show.send("PATCH", "", json!({"startsAt": "2031-08-01T09:00"})).await.is(200).body;
@@ -83,8 +87,9 @@ async fn a_move_renames_the_slot_of_a_sold_ticket_but_keeps_its_receipt() {
 
     let line = buyer.clone().get(&receipts.replace("/receipts", "")).await.is(200).body["tickets"][0].clone();
     let guest = show.send("GET", "/guests", Value::Null).await.is(200).body[0].clone();
-    for title in [&line["title"], &line["categoryName"], &guest["title"]] {
-        assert!(title.as_str().unwrap().ends_with("09:30"), "{title}");
+    assert_eq!(line["categoryName"], "09:30");
+    for title in [&line["title"], &guest["title"]] {
+        assert!(title.as_str().unwrap().ends_with(", 09:30 (Child)"), "{title}");
     }
 }
 

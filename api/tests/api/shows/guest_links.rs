@@ -186,6 +186,33 @@ async fn a_service_that_names_no_order_gets_a_link_to_one_at_most() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_confirmation_has_the_bodies_of_the_routes_that_it_replaces() {
+    let (world, mut organiser, mut buyer) = (World::shared().await, Client::new().await, Client::new().await);
+    organiser.put("/api/organisers/me", json!({"name": "Museum"})).await.is(200);
+    let mut show = Show::draft(&organiser, json!({})).await;
+    show.category(json!({"name": "Floor", "price": 10, "capacity": 9})).await;
+    show.publish().await;
+    let mut service = mailer(world).await;
+    for held in [2, 4] {
+        let order = show.order(&buyer, json!({"quantity": 2})).await.is(201).id();
+        buyer.pay(&order, "tok_visa").await.is(201);
+        buyer.until(&format!("/api/orders/{order}/receipts"), |read| read.body[0].is_object()).await;
+        let all = service.get(&format!("/api/services/orders/{order}/confirmation")).await.is(200).body;
+        let all = all.as_object().expect("bodies by their paths");
+        assert_eq!(all.len(), 10, "{:?}", all.keys().collect::<Vec<_>>());
+        for (path, body) in all {
+            let mut alone = service.get(path).await.is(200).body;
+            // The clock has moved on.
+            if let Some(time) = alone.get_mut("serverTime") {
+                time.clone_from(&body["serverTime"]);
+            }
+            assert_eq!(&alone, body, "{path}");
+            assert!(!path.ends_with("others=true") || each(body, "code").len() == held, "{body}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_link_from_before_the_raise_opens_the_orders_of_that_time_and_its_session_ends() {
     let (disk, email) = (Arc::new(SimDisk::new(1)), new_email());
     let (old, url) = old_cluster::start(disk.clone(), 11, Start::Bootstrap).await;

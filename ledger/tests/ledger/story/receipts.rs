@@ -55,7 +55,8 @@ impl<S: Write> Story<S> {
         let mut printed = Vec::new();
         for (number, booking) in query::bookings_of_order(state, order)?.into_iter().enumerate() {
             let row = query::order(state, order)?.expect("a booking has its order");
-            let booking = query::receipt_record(state, (order, &row), number, booking)?.booking;
+            let rows = query::OrderRows::read(state, order, &row)?;
+            let booking = query::receipt_record(state, &rows, number, booking)?.booking;
             let tickets: Vec<_> = booking.lines.iter().map(|line| self.names.of(line.ticket.0)).collect();
             printed.push(format!("{:?}: {}", booking.kind, tickets.join(", ")));
         }
