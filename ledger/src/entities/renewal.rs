@@ -13,6 +13,10 @@ pub enum Holders {
 }
 
 impl Holders {
+    pub(crate) fn date(self) -> Option<ShowId> {
+        if let Holders::OfDate(show) = self { Some(show) } else { None }
+    }
+
     pub fn id(self) -> Id {
         match self {
             Holders::OfSeason(season) => season.0,

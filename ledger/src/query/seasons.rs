@@ -1,14 +1,15 @@
 //! Queries about seasons, their holders and their cards. Empty below version 12 of the cluster.
 
 use super::pages::{Cursor, List, Page, id_at_end, page, step};
+use super::seating::SegmentView;
 use crate::entities::{
     Card, Holders, Holding, Order, Season, SeasonJob, SeasonPrice, Show, ShowStatus, Ticket, coming_dates,
 };
 pub use crate::entry::seasons::renewals::HeldSeat;
-use crate::entry::seasons::renewals::table_of;
+use crate::entry::seasons::renewals::{OpenRenewals, table_of};
 use crate::entry::seasons::rows::{price_key, seat_digest};
 use crate::id::{CategoryId, JobId, OrderId, SeasonId, ShowId, TicketId, UserId};
-use crate::identity::normalised;
+use crate::identity::{digest, normalised};
 use crate::limits::PAGE_ROWS_MAX;
 use crate::state::State;
 use crate::storage::store::{Order as Direction, Read, StoreError};
@@ -107,6 +108,24 @@ pub fn is_taken_from_holder<S: Read>(
         }
     }
     Ok(false)
+}
+
+/// Returns the bitmap of a segment's free seats that somebody can still renew on one of these dates.
+pub fn renewable_seats<S: Read>(
+    state: &State<S>,
+    dates: &[&Show],
+    SegmentView { segment, seats, .. }: &SegmentView,
+    now_ms: u64,
+) -> Result<u128, StoreError> {
+    let mut renewable = 0;
+    for (season, holders) in OpenRenewals::from_iter(dates.iter().flat_map(|date| date.open_renewals(now_ms))) {
+        let date: Option<Show> = holders.date().map(|id| state.row_required(Table::Shows, id.as_bytes())).transpose()?;
+        for (at, (label, _)) in seats.seats.iter().enumerate().filter(|(at, _)| segment.free >> *at & 1 == 1) {
+            let seat = digest(&[&seats.section, &seats.row, label]);
+            renewable |= u128::from(state.has_unrenewed_holder((season, holders), date.as_ref(), &seat)?) << at;
+        }
+    }
+    Ok(renewable)
 }
 
 /// A season in which an order can be renewed.

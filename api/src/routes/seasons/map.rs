@@ -91,7 +91,8 @@ pub async fn season_seats(
     let mut segments = Vec::from_iter(seen.value.rows.iter().map(|row| (row.number, row.segment)));
     app.node.read(Consistency::Stale, |state| plans.map().keep_free(state, &mut segments)).await?;
     seen.value.rows.iter_mut().zip(segments).for_each(|(row, (_, segment))| row.segment = segment);
-    Ok(listing.respond(&seen, seat_map::Segment::new))
+    let dates = Vec::from_iter(plans.dates.coming_shows().map(|(_, show)| show));
+    seat_map::respond(&app, &listing, &identity, &dates, &seen).await
 }
 
 /// `GET /api/seasons/:id/sections`: returns the sections of the first coming date's plan, in pages, with the seats that

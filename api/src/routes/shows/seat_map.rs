@@ -1,11 +1,15 @@
 //! The seating plan of an organised show, with the seats that are free.
 
+use std::collections::BTreeMap;
+
 use axum::extract::State;
 use axum::response::Response;
+use holdfast_ledger::entities::{Permission, Show};
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
 use holdfast_ledger::query::{self, Cursor, Page, SegmentView};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::seat_maps::PositionView;
+use holdfast_raft::node::Consistency;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -52,17 +56,21 @@ struct PlanSeat<'a> {
     #[schema(value_type = EntityId)]
     ticket_id: TicketId,
     free: bool,
+    /// `true`: it is free, but its holder can still renew it in a season. Only staff who may issue tickets get this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    renewable: Option<bool>,
     /// Absent for a seat that is drawn by its label.
     #[serde(skip_serializing_if = "Option::is_none")]
     position: Option<PositionView>,
 }
 
 impl<'a> Segment<'a> {
-    pub fn new(row: &'a SegmentView) -> Segment<'a> {
+    fn new(row: &'a SegmentView, renewable: u128) -> Segment<'a> {
         let seats = row.seats.seats.iter().enumerate().map(|(position, (label, ticket))| PlanSeat {
             label,
             ticket_id: *ticket,
             free: row.segment.free >> position & 1 == 1,
+            renewable: (renewable >> position & 1 == 1).then_some(true),
             position: row.seats.placement.points.get(position).copied().map(PositionView::from),
         });
         Segment {
@@ -90,7 +98,31 @@ pub async fn list(
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
     let show = found(listing.read_first(&app, |state| visible(state, id, identity.caller())).await?)?.value;
-    Ok(listing.respond(&read_page(&app, &listing, (id, show.segments), query).await?, Segment::new))
+    let seen = read_page(&app, &listing, (id, show.segments), query).await?;
+    respond(&app, &listing, &identity, &[&show], &seen).await
+}
+
+/// Responds with a page of segments, whose seats are sold for these dates of one organiser.
+pub async fn respond(
+    app: &App,
+    listing: &Paging,
+    identity: &Identity,
+    dates: &[&Show],
+    seen: &Reading<Page<SegmentView>>,
+) -> Result<Response, ApiError> {
+    let renewing = dates.iter().find(|date| date.seasons().iter().any(|season| season.renews.is_some()));
+    let mut renewable = BTreeMap::new();
+    if let Some((caller, organiser)) = identity.caller().zip(renewing.and_then(|date| date.organiser)) {
+        let may_issue = |state: &Ledger| query::may(state, caller.principal(), organiser, Permission::Issue);
+        let rows = if app.node.read(Consistency::Stale, may_issue).await? { &seen.value.rows[..] } else { &[] };
+        // One read per segment, so that none delays applying entries.
+        for row in rows {
+            let read = |state: &Ledger| query::renewable_seats(state, dates, row, app.time_of(state).now_ms);
+            renewable.insert(row.number, app.node.read(Consistency::Stale, read).await?);
+            tokio::task::yield_now().await;
+        }
+    }
+    Ok(listing.respond(seen, |row| Segment::new(row, renewable.get(&row.number).copied().unwrap_or(0))))
 }
 
 /// Reads the requested page of a show that has this number of segments.

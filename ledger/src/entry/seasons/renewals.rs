@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::rows::{renewal_prefix, seat_digest, seat_prefix};
-use crate::entities::{Holders, Holding, Order, SeatLabels, Ticket};
+use crate::entities::{Holders, Holding, Order, SeatLabels, Show, ShowSeason, Ticket};
 use crate::entry::{Decided, Entry};
 use crate::id::{ID_BYTES, OrderId, SeasonId, ShowId, TicketId};
 use crate::identity::{self, Digest};
@@ -40,6 +40,13 @@ pub(crate) fn table_of(holders: Holders) -> Table {
     match holders {
         Holders::OfSeason(_) => Table::SeasonOrders,
         Holders::OfDate(_) => Table::OrdersByShow,
+    }
+}
+
+impl Show {
+    pub(crate) fn open_renewals(&self, now_ms: u64) -> impl Iterator<Item = (SeasonId, Holders)> {
+        let open = move |season: &ShowSeason| Some((season.id, season.renews.filter(|it| now_ms < it.until_ms)?.holders));
+        self.seasons().iter().filter_map(open)
     }
 }
 
@@ -80,6 +87,43 @@ impl<S: Read> State<S> {
     pub(crate) fn renewal_of(&self, season: SeasonId, seat: (OrderId, u32)) -> Result<Option<OrderId>, StoreError> {
         Ok(self.ids_under(Table::SeasonRenewals, &renewal_prefix(season, seat), 1)?.pop().map(OrderId))
     }
+
+    /// Returns whether one of `holders` has a seat, and has not renewed it in `season`. `date` is the row of their date.
+    pub(crate) fn has_unrenewed_holder(
+        &self,
+        (season, holders): (SeasonId, Holders),
+        date: Option<&Show>,
+        seat: &Digest,
+    ) -> Result<bool, StoreError> {
+        for holder in self.holders_of_seat(holders, date, seat)? {
+            if self.renewal_of(season, holder)?.is_none() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Returns the orders that hold a seat, each with the [position](HeldSeat::position) of the seat.
+    fn holders_of_seat(
+        &self,
+        holders: Holders,
+        date: Option<&Show>,
+        seat: &Digest,
+    ) -> Result<Vec<(OrderId, u32)>, StoreError> {
+        let Some((show, row)) = holders.date().zip(date) else {
+            let (table, prefix) = (Table::SeasonSeats, seat_prefix(SeasonId(holders.id()), seat));
+            let holder = |key: &bytes::Bytes| {
+                let position = key[prefix.len()..].first_chunk().ok_or_else(|| corrupt(table, key, "short key"))?;
+                Ok((OrderId(id_in(table, key, key.len() - ID_BYTES)?), u32::from_be_bytes(*position)))
+            };
+            return self.keys(table, &prefix, PAGE_ROWS_MAX)?.iter().map(holder).collect();
+        };
+        let Some(ticket) = self.tickets_in_plan(show, row, seat)?.first().copied() else { return Ok(Vec::new()) };
+        let holding = self.row_required::<Ticket>(Table::Tickets, ticket.as_bytes())?.holding;
+        let Holding::Sold { order: id } = holding else { return Ok(Vec::new()) };
+        let order: Order = self.row_required(Table::Orders, id.as_bytes())?;
+        Ok(Vec::from_iter(order.line_of(ticket).filter(|_| order.is_imported()).map(|line| (id, line))))
+    }
 }
 
 impl<S: Write> Entry<'_, S> {
@@ -87,9 +131,7 @@ impl<S: Write> Entry<'_, S> {
     pub fn open_renewals(&mut self, dates: &[ShowId]) -> Result<OpenRenewals, StoreError> {
         let (now_ms, mut open) = (self.now_ms(), OpenRenewals::new());
         for date in dates {
-            for season in self.show(*date)?.map_or(&[][..], |show| show.seasons()) {
-                open.extend(season.renews.filter(|it| now_ms < it.until_ms).map(|it| (season.id, it.holders)));
-            }
+            open.extend(self.show(*date)?.into_iter().flat_map(|show| show.open_renewals(now_ms)));
         }
         Ok(open)
     }
@@ -103,32 +145,15 @@ impl<S: Write> Entry<'_, S> {
     /// Returns whether somebody can still renew a seat.
     pub fn is_renewable(&mut self, open: &OpenRenewals, labels: &SeatLabels) -> Result<bool, StoreError> {
         for (season, holders) in open {
-            for holder in self.holders_of_seat(*holders, &seat_digest(labels))? {
-                if self.state.renewal_of(*season, holder)?.is_none() {
-                    return Ok(true);
-                }
+            let date = match holders.date() {
+                Some(id) => Some(self.cached.shows.required(self.state, *id.as_bytes())?),
+                None => None,
+            };
+            if self.state.has_unrenewed_holder((*season, *holders), date, &seat_digest(labels))? {
+                return Ok(true);
             }
         }
         Ok(false)
-    }
-
-    /// Returns the orders that hold a seat, each with the [position](HeldSeat::position) of the seat.
-    fn holders_of_seat(&mut self, holders: Holders, seat: &Digest) -> Result<Vec<(OrderId, u32)>, StoreError> {
-        let show = match holders {
-            Holders::OfDate(show) => show,
-            Holders::OfSeason(season) => {
-                let (table, prefix) = (Table::SeasonSeats, seat_prefix(season, seat));
-                let holder = |key: &bytes::Bytes| {
-                    let position = key[prefix.len()..].first_chunk().ok_or_else(|| corrupt(table, key, "short key"))?;
-                    Ok((OrderId(id_in(table, key, key.len() - ID_BYTES)?), u32::from_be_bytes(*position)))
-                };
-                return self.state.keys(table, &prefix, PAGE_ROWS_MAX)?.iter().map(holder).collect();
-            }
-        };
-        let Some(ticket) = self.ticket_in_plan(show, seat)? else { return Ok(Vec::new()) };
-        let Holding::Sold { order: id } = self.ticket_required(ticket)?.holding else { return Ok(Vec::new()) };
-        let order = self.order_required(id)?;
-        Ok(Vec::from_iter(order.line_of(ticket).filter(|_| order.is_imported()).map(|line| (id, line))))
     }
 
     /// Returns those of these tickets whose seats somebody can still renew.

@@ -41,9 +41,8 @@ impl Drawing<'_> {
         self.ticked.contains(&seat.ticket_id)
     }
 
-    /// Returns why staff can tick a seat that is not free.
     fn note(&self, seat: &Seat) -> Option<&'static str> {
-        self.staff.or(self.kept).filter(|_| !seat.free)?.note(&seat.ticket_id)
+        self.staff.or(self.kept)?.note(seat)
     }
 
     /// Returns the HTML before and after a seat's label in its accessible name, so that no seat formats a message.

@@ -44,6 +44,9 @@ pub struct Seat {
     pub label: String,
     pub ticket_id: String,
     pub free: bool,
+    /// Only staff are told.
+    #[serde(default)]
+    pub renewable: bool,
     pub position: Option<PositionView>,
     /// The left edge. The middle of the drawing is 0.
     #[serde(skip)]

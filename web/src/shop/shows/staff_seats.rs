@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::extract::Query;
 use http::Uri;
 
+use super::plan::Seat;
 use super::view::View;
 use crate::client::error::PageError;
 use crate::ui::form::Form;
@@ -14,6 +15,7 @@ use crate::ui::visit::Visit;
 
 /// The parameter and the field that say that staff choose on the map.
 const ON_MAP: &str = "seats";
+pub const RENEWABLE_HINT: &str = "A pale seat can still be renewed by its holder.";
 
 #[derive(Hash)]
 pub struct StaffSeats {
@@ -33,12 +35,14 @@ impl StaffSeats {
         Ok(StaffSeats { kept: kept.into_iter().map(|ticket| ticket.id).collect(), own, amounts })
     }
 
-    /// Returns why staff can tick a seat that is not free.
-    pub fn note(&self, ticket: &String) -> Option<&'static str> {
-        if self.own.contains(ticket) {
+    /// Returns why staff can tick a seat that is not free, or why they should spare a free one.
+    pub fn note(&self, seat: &Seat) -> Option<&'static str> {
+        if seat.free {
+            seat.renewable.then_some("can still be renewed")
+        } else if self.own.contains(&seat.ticket_id) {
             Some("in this order")
         } else {
-            self.kept.contains(ticket).then_some("kept back")
+            self.kept.contains(&seat.ticket_id).then_some("kept back")
         }
     }
 

@@ -163,7 +163,8 @@ async fn a_holder_renews_before_anybody_else_gets_the_seat() {
     let first = season_of(&games(&client, 2098, &[11, 12]).await, Value::Null).await;
     let (holder, order) = buy(&first, &[0, 1]).await;
     let renews = json!({"seasonId": first.trim_start_matches("/seasons/"), "until": "2098-12-01T00:00:00Z"});
-    let next = season_of(&games(&client, 2099, &[11, 12]).await, renews).await;
+    let games = games(&client, 2099, &[11, 12]).await;
+    let next = season_of(&games, renews).await;
     Browser::new().get(&next).await.is(200).has("Only renewals until").has_not("id=\"hold\"");
     let manage = format!("/sell{next}");
     staff.open(&manage, "message").await.send(&staff, &[("message", "Stay with us.")]).await.is(303);
@@ -177,6 +178,12 @@ async fn a_holder_renews_before_anybody_else_gets_the_seat() {
     assert_eq!(holders.html.matches(">Renewed<").count(), 1);
 
     let counter = format!("{manage}/box-office");
+    for path in [counter.clone(), format!("/sell/shows/{}/box-office?seats=yes", games[1].id)] {
+        let map = staff.get(&path).await.is(200).has("A pale seat");
+        let marked = Vec::from_iter(map.html.split("class=\"place-mark").filter(|seat| seat.starts_with(" pale")));
+        assert!(marked.len() == 1 && marked[0].contains(">2</text>") && marked[0].contains("can still be renewed"));
+    }
+    holder.get(&format!("/api{next}/seats")).await.is(200).has_not("renewable");
     let asked = choose(&staff, &counter, &[1], &[("method", "cash")]).await.is(409);
     let (seat, confirmed) = (ticked(&asked).remove(0), asked.after("name=\"overrideRenewals\" value=\""));
     let typed = [("seat", seat.as_str()), ("overrideRenewals", &confirmed), ("method", "cash")];

@@ -149,6 +149,12 @@ impl SeatMap {
             || self.elsewhere.iter().any(|seat| seat.class == id)
     }
 
+    /// Returns whether this page shows staff a seat that its holder can still renew.
+    fn has_renewable(&self) -> bool {
+        let mut seats = self.part().into_iter().flat_map(Part::blocks).flat_map(|block| block.seats);
+        (self.staff.is_some() || self.kept.is_some()) && seats.any(|seat| seat.renewable)
+    }
+
     /// Returns the map of an open show, with the numbered seats among its `tickets`.
     pub fn of_tickets<'a>(
         show: &Show,
