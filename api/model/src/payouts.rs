@@ -236,6 +236,7 @@ pub struct StatementRowView {
     #[schema(value_type = Option<EntityId>)]
     pub payout_id: Option<PayoutId>,
     /// The events of the tickets that were sold or refunded, separated by `; `. A ticket without one has its title here.
+    /// A season ticket has rows for each date, with its event and its start.
     pub event: Option<String>,
     /// The reference of a payout or its reversal, or an adjustment's reason.
     pub note: Option<String>,

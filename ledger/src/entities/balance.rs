@@ -130,6 +130,8 @@ pub enum StatementSource {
         /// The seller's address at that time. It is part of the books, so no erasure removes it.
         payee: Option<String>,
     },
+    /// The share of one date in a season order. Since version 12 of the cluster.
+    SeasonDate(OrderId, crate::id::ShowId),
 }
 
 /// What a sale fixes of the operator's policy.

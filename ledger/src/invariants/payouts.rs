@@ -84,7 +84,7 @@ impl<S: Read> Scan<'_, S> {
         }
         let (sum_minor, derived) = self.balances.entry(key).or_default();
         *sum_minor += row.amount_minor;
-        if !matches!(row.source, StatementSource::Order(_)) {
+        if !matches!(row.source, StatementSource::Order(_) | StatementSource::SeasonDate(..)) {
             derived.due_minor += row.amount_minor;
         }
         let (StatementSource::Payout(_, reference) | StatementSource::Movement { reference, .. }) = &row.source else {

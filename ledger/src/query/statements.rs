@@ -23,7 +23,8 @@ pub struct StatementFilter {
 pub struct StatementLine {
     pub seller: UserId,
     pub row: StatementRow,
-    /// For the row of an order: the events of its tickets, or else their titles, each once.
+    /// For the row of an order: the events of its tickets, or else their titles, each once. The row of a season's
+    /// date names that in its source.
     pub event: Option<String>,
 }
 

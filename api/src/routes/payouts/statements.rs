@@ -9,13 +9,14 @@ use futures_util::{StreamExt, stream};
 use holdfast_events::wire::name;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_intake::text::guard_formula;
-use holdfast_ledger::entities::{Permission, StatementKind, StatementSource};
+use holdfast_ledger::entities::{Permission, ShowDetails, StatementKind, StatementSource};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::query::{Cursor, Page, StatementFilter, StatementLine};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::payouts::{SignedAmount, StatementRowView};
+use holdfast_model::times::VenueTime;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, header};
 use serde::Deserialize;
@@ -137,9 +138,13 @@ impl Rows {
     }
 
     fn view(self, state: &Ledger, line: StatementLine) -> Result<StatementRowView, StoreError> {
-        let StatementLine { seller, row, event } = line;
+        let StatementLine { seller, row, mut event } = line;
         let (order_id, payout_id, note, payee) = match row.source {
             StatementSource::Order(order) => (Some(order), None, None, None),
+            StatementSource::SeasonDate(order, date) => {
+                event = query::show(state, date)?.map(|show| name_with_start(&show.details));
+                (Some(order), None, None, None)
+            }
             StatementSource::Payout(payout, reference) => (None, Some(payout), Some(reference), None),
             StatementSource::Movement { payout, reference, payee } => (None, payout, Some(reference), payee),
             StatementSource::Adjustment(reason) => (None, None, Some(reason), None),
@@ -202,6 +207,11 @@ impl Rows {
         ];
         (headers, Body::from_stream(columns.chain(pages))).into_response()
     }
+}
+
+/// Names a date of a season, whose other dates may have the same name.
+fn name_with_start(ShowDetails { name, zone, starts_ms, .. }: &ShowDetails) -> String {
+    format!("{name}, {}", VenueTime::of(&rfc3339(*starts_ms), zone.as_deref()).local)
 }
 
 /// Returns the cell for a user's text (RFC 4180), which no spreadsheet takes for a formula.

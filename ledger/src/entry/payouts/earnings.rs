@@ -148,8 +148,11 @@ impl<S: Write> Entry<'_, S> {
         for (position, (sale, was)) in sales.iter_mut().zip(&stored.sales).enumerate() {
             let key = BalanceKey { provider, seller: sale.seller, currency: order.currency };
             let tickets: Vec<TicketId> = sale.lines.iter().map(|at| order.lines[*at].ticket).collect();
+            let source = order.season().map_or(StatementSource::Order(id), |season| {
+                StatementSource::SeasonDate(id, season.dates[season.date_of(sale.lines[0])])
+            });
             for booking in &bookings[stored.posted..] {
-                self.post_booking((key, id), sale, &tickets, booking)?;
+                self.post_booking((key, &source), sale, &tickets, booking)?;
             }
             let sent =
                 order.deliveries().iter().filter(|it| tickets.contains(&it.ticket)).filter_map(Delivery::sent_ms);
@@ -193,7 +196,7 @@ impl<S: Write> Entry<'_, S> {
     /// Adds a sale's part of a booking to the statement, with the change of the fee.
     fn post_booking(
         &mut self,
-        (key, order): (BalanceKey, OrderId),
+        (key, source): (BalanceKey, &StatementSource),
         sale: &mut Earning,
         tickets: &[TicketId],
         booking: &Booking,
@@ -204,8 +207,8 @@ impl<S: Write> Entry<'_, S> {
         let fee_minor = |left_minor| sale.terms.fee_minor(left_minor, key.currency);
         let fee_change_minor = fee_minor(sale.left_minor) - fee_minor(sale.left_minor + amount_minor);
         sale.left_minor += amount_minor;
-        self.add_statement_row(key, kind, amount_minor, StatementSource::Order(order))?;
-        self.add_statement_row(key, StatementKind::Fee, fee_change_minor, StatementSource::Order(order))
+        self.add_statement_row(key, kind, amount_minor, source.clone())?;
+        self.add_statement_row(key, StatementKind::Fee, fee_change_minor, source.clone())
     }
 
     /// Returns the tickets that have an open dispute, claim or request for a refund, or that have not been sent.

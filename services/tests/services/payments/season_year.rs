@@ -1,10 +1,11 @@
 //! A club's year. The test keeps its own books, which the ledger and the provider must equal to the cent.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_events::wire::time::rfc3339;
+use holdfast_model::times::VenueTime;
 use holdfast_ledger::command::Service;
 use holdfast_ledger::entities::Policy;
 use holdfast_services::payments::payout_provider::{PayoutProvider, TransferFilter};
@@ -13,7 +14,7 @@ use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
 use holdfast_testkit::client::Client;
-use holdfast_testkit::shows::{Show, each, segment};
+use holdfast_testkit::shows::{Show, all_pages, each, segment};
 use holdfast_testkit::{clock, read_until};
 use serde_json::{Value, json};
 
@@ -196,6 +197,15 @@ async fn a_season_is_refunded_and_paid_out_game_by_game_to_the_cent() {
     club.games[CANCELLED].is_coming = false;
     club.kept.retain(|(_, game), _| *game != CANCELLED);
     club.agree("after the cancellation").await;
+    let statement = all_pages(&organiser, "/api/sales/statement?limit=100").await;
+    let games_of = |kind: &str| {
+        let rows = statement.as_array().unwrap().iter().filter(|row| row["orderId"] == of_family && row["kind"] == kind);
+        Vec::from_iter(rows.rev().map(|row| row["event"].as_str().unwrap().to_string()))
+    };
+    let sold = games_of("sale");
+    assert_eq!((BTreeSet::from_iter(&sold).len(), games_of("refund")), (GAMES, vec![sold[CANCELLED].clone()]));
+    let start = VenueTime::of(&rfc3339(club.games[CANCELLED].starts_ms), None);
+    assert!(sold[CANCELLED].contains(&start.day), "{sold:?}");
 
     for game in (1..GAMES).filter(|game| ![MOVED, CANCELLED].contains(game)).chain([MOVED]) {
         club.play(game).await;
