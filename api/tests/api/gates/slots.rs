@@ -154,15 +154,17 @@ async fn a_family_gets_a_code_for_each_person_with_its_time() {
 
 #[tokio::test(start_paused = true)]
 async fn one_gate_admits_each_slot_at_its_time() {
-    let (mut show, [over, soon, later]) = museum(&Client::new().await).await;
+    let (mut show, [_, soon, later]) = museum(&Client::new().await).await;
     let mut tickets = one_of_each(&show, &Client::new().await, &[&soon, &later]).await;
     let issued =
-        show.send("POST", "/issue", json!({"quantity": 1, "categoryId": over, "method": "cash"})).await.is(201);
+        show.send("POST", "/issue", json!({"quantity": 1, "categoryId": soon, "method": "cash"})).await.is(201);
     tickets.push(show.send("GET", &format!("/orders/{}/tickets", issued.id()), Value::Null).await.body[0].clone());
     let gate = Gate::of(&show.organiser, &show.id, "Main").await;
-    for (ticket, verdict) in tickets.iter().zip(["in", "other_time", "other_time"]) {
+    for (ticket, verdict) in tickets.iter().zip(["in", "other_time"]) {
         assert_eq!(gate.verdict(ticket, "1").await, verdict);
     }
+    clock::advance(std::time::Duration::from_mins(40)).await;
+    assert_eq!(gate.verdict(&tickets[2], "1").await, "other_time", "its slot is over");
     let list = gate.get("door-list").await.is(200).body;
     assert!(tickets.iter().all(|ticket| each(&list, "entry").contains(&&ticket["entry"])), "{list}");
 

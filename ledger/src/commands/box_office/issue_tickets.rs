@@ -4,6 +4,7 @@
 //! - Staff name seats, also those kept back, or take the best available. Seats of one category are adjacent.
 //! - The show must be published. The period of its sale, its waiting room and its limit for each buyer do not apply.
 //! - The stock does: a seat that is locked, offered or sold is rejected, and so is stock that a waiting party fits.
+//!   So is a slot that is over, because its ticket would not admit.
 //! - A named price keeps its period and its limit, but needs no code. Since version 9, the other tickets get the current
 //!   price. Complimentary tickets cost 0, and use no limit unless they name its price.
 //! - Since version 10, the code of a discount lowers the prices as for a buyer. An unknown one is rejected,
@@ -192,6 +193,9 @@ fn plan<'a, S: Write>(
         return Err(Refusal::Invalid { field: Field::Tickets }.into());
     }
     for (id, items) in plan.iter().filter(|(_, items)| seat_of(items[0]).is_none()) {
+        if show.is_after_slot(show.slot_of(*id), entry.now_ms()) {
+            return Err(Refusal::NotOnSale { show: issue.show, reason: Closed::Ended }.into());
+        }
         let (category, quantity) = (entry.category_required(*id)?, items.len() as u32);
         if !has_room_before_waiting(category, quantity, ahead.contains(id)) {
             return Err(shortage(quantity, std::iter::once(category)).into());

@@ -110,7 +110,7 @@ impl CounterPage {
         let is_beside =
             |map: &SeatMap, it: &Category| map.has_category(&it.id.to_string()) || (!it.seated && visit.is_raised);
         let categories = show.categories().iter().filter(|it| map.as_ref().is_none_or(|map| is_beside(map, it)));
-        let times = Times::for_counter(&show, &chosen_time(visit));
+        let times = Times::for_counter(&show, &chosen_time(visit), visit.now_ms());
         let offers = Offer::all(&show, categories.filter(|it| times.offers(&show, it)), visit.now_ms());
         let here = format!("/sell{}/box-office", show.path());
         let has_days = show.is_timed() && show.other_dates != Some(false);

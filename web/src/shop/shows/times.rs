@@ -41,26 +41,20 @@ pub struct Times {
 impl Times {
     /// Lists the times that are not over, as links to the show's page.
     pub fn for_buyer(show: &Show, chosen: &str, now_ms: u64) -> Times {
-        let is_coming = |slot: &&Category| slot.entry.as_ref().is_some_and(|entry| entry.ends_at.ms() > Some(now_ms));
         let note = |slot: &Category| String::from(if slot.counts().is_scarce() { t!("few-left") } else { "" });
-        let slots = show.slots().into_iter().filter(is_coming);
-        Times::of(slots, chosen, &show.path(), note)
+        Times::of(show, chosen, now_ms, &show.path(), note)
     }
 
-    /// Lists all times, as links to the counter.
-    pub fn for_counter(show: &Show, chosen: &str) -> Times {
-        let note = |slot: &Category| if slot.has_ended() { "Over".into() } else { format!("{} left", slot.free) };
-        Times::of(show.slots().into_iter(), chosen, &format!("/sell{}/box-office", show.path()), note)
+    /// Lists them as links to the counter.
+    pub fn for_counter(show: &Show, chosen: &str, now_ms: u64) -> Times {
+        let note = |slot: &Category| format!("{} left", slot.free);
+        Times::of(show, chosen, now_ms, &format!("/sell{}/box-office", show.path()), note)
     }
 
-    fn of<'a>(
-        slots: impl Iterator<Item = &'a Category>,
-        chosen: &str,
-        page: &str,
-        note: impl Fn(&Category) -> String,
-    ) -> Times {
+    fn of(show: &Show, chosen: &str, now_ms: u64, page: &str, note: impl Fn(&Category) -> String) -> Times {
+        let is_coming = |slot: &&Category| slot.entry.as_ref().is_some_and(|entry| entry.ends_at.ms() > Some(now_ms));
         let mut times = Times::default();
-        for slot in slots {
+        for slot in show.slots().into_iter().filter(is_coming) {
             let is_chosen = slot.has_id(chosen) && !slot.is_closed();
             if is_chosen {
                 times.chosen = slot.id.to_string();

@@ -236,6 +236,8 @@ async fn days_and_times_that_are_over_give_way_to_the_others() {
     let to = format!("{exchange}?to={}", days[1].0.id);
     office.get(&exchange).await.is(200).has(&to);
     office.get(&to).await.is(200).has("<bdi>At 240<").has_not("<bdi>At 0<");
+    let [over, coming] = [0, 1].map(|at| format!("?time={}", days[1].1[at]));
+    office.get(&format!("/sell{today}/box-office")).await.is(200).has(&coming).has_not(&over);
 
     clock::advance(Duration::from_secs(3 * 3_600)).await;
     Browser::new().get(&today).await.is(200).has("Choose another day").has(&format!("href=\"{tomorrow}#times\""));
