@@ -1,7 +1,9 @@
 //! A museum: its slots and its family tickets, from the dates to the door.
 
+use holdfast_events::wire::time::rfc3339;
 use holdfast_testkit::client::Client;
-use holdfast_testkit::shows::Show;
+use holdfast_testkit::clock;
+use holdfast_testkit::shows::{Show, all_pages};
 use serde_json::{Value, json};
 
 use super::{Gate, museum, one_of_each, tickets_of};
@@ -47,6 +49,30 @@ async fn a_slot_keeps_its_time_on_other_dates_and_when_the_clocks_change() {
 
     autumn.send("PATCH", "", json!({"startsAt": "2031-10-27T00:00"})).await.is(200);
     assert_eq!(times(&mut autumn).await, ["01:00 00:00", "04:00 03:00"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_page_of_running_shows_may_end_before_the_timed_days_or_among_them() {
+    let (organiser, mut ids) = (Client::new().await, Vec::new());
+    let in_hours = |hours: i64| rfc3339(clock::now_ms().saturating_add_signed(hours * 3_600_000));
+    for hours in [48, 49] {
+        let details = json!({"name": format!("Fair {hours}"), "startsAt": in_hours(-1), "saleEndsAt": in_hours(hours)});
+        let mut fair = Show::draft(&organiser, details).await;
+        fair.category(json!({"name": "Entry", "price": 0, "capacity": 9})).await;
+        fair.publish().await;
+        ids.push(fair.id);
+    }
+    // The last day has not begun, but ends soon enough to be among the rows of the running ones.
+    for hours in [-2, -1, 1] {
+        let mut day = Show::draft(&organiser, json!({"startsAt": in_hours(hours), "timeZone": "UTC"})).await;
+        day.category(slot("Late", 180)).await;
+        day.publish().await;
+        ids.push(day.id);
+    }
+    for limit in 1..=ids.len() {
+        let listed = all_pages(&organiser, &format!("/api/shows?limit={limit}")).await;
+        assert_eq!(json!(each(&listed, "id")), json!(ids), "in pages of {limit}");
+    }
 }
 
 #[tokio::test(start_paused = true)]
