@@ -28,6 +28,7 @@ mod refunds;
 mod room;
 mod scanners;
 mod screens;
+mod seasons;
 mod seat_map;
 mod selling;
 mod shows;

@@ -7,7 +7,7 @@ use super::moving_in::tick;
 use super::taps::SCREENS;
 
 /// Returns the selector of a seat in the left block of the stalls.
-fn seat(row: char, number: u32) -> String {
+pub fn seat(row: char, number: u32) -> String {
     format!("[data-section=Stalls] [data-row={row}] .place-mark:nth-of-type({number}) [name=seat]")
 }
 
