@@ -154,12 +154,12 @@ impl SeasonView {
 
 impl RenewalView {
     pub fn has_open_seat(&self) -> bool {
-        self.seats.iter().any(|seat| seat.renewed_by.is_none())
+        self.seats.iter().any(|seat| seat.renewal.renewed_by.is_none())
     }
 
     /// Returns the first order that renews one of its seats.
     pub fn renewed_by(&self) -> Option<OrderId> {
-        self.seats.iter().find_map(|seat| seat.renewed_by)
+        self.seats.iter().find_map(|seat| seat.renewal.renewed_by)
     }
 }
 

@@ -210,6 +210,15 @@ pub struct RenewalSeatView {
     /// Its category there. Both are absent if the new season does not sell the seat, or it is `taken`.
     #[schema(value_type = Option<EntityId>)]
     pub category_id: Option<CategoryId>,
+    #[serde(flatten)]
+    pub renewal: RenewalState,
+}
+
+/// What has become of a seat that its holder may renew. A season's own holders have neither.
+#[serde_with::skip_serializing_none]
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RenewalState {
     /// The live or paid order that renews it.
     #[schema(value_type = Option<EntityId>)]
     pub renewed_by: Option<OrderId>,
@@ -236,12 +245,8 @@ pub struct HolderView {
     pub seat: Option<String>,
     pub category: String,
     pub price_name: Option<String>,
-    /// With `of=renewals`: the live or paid order that renews it.
-    #[schema(value_type = Option<EntityId>)]
-    pub renewed_by: Option<OrderId>,
-    /// `true`: it cannot be renewed, because somebody else has it on a coming date.
-    #[serde(default)]
-    pub taken: bool,
+    #[serde(flatten)]
+    pub renewal: RenewalState,
 }
 
 /// The season to whose holders a message goes.

@@ -11,6 +11,7 @@ use http::{HeaderMap, StatusCode};
 
 use super::access::permitted;
 use super::body::SeasonBody;
+use super::submission::Submission;
 use super::view::{read_view, respond};
 use crate::app::{App, Done};
 use crate::extract::body::JsonBody;
@@ -60,13 +61,8 @@ pub async fn create_season(
     request_body = SeasonBody,
     responses((status = 200, description = "The season", body = SeasonView))
 )]
-pub async fn change_season(
-    State(app): State<App>,
-    caller: Caller,
-    PathText(id): PathText,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
+pub async fn change_season(caller: Caller, request: Submission) -> Result<Response, ApiError> {
+    let Submission { app, id, headers, body, .. } = request;
     let (id, expected, sent) = (path_id(&id, "id")?, if_match(&headers)?, body.parse_known::<SeasonBody>()?);
     let old = permitted(&app, &caller, id, Permission::Shows).await?.season;
     let (new, version) = (sent.read(Some(&old))?, expected.or(Some(old.version)));

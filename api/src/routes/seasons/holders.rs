@@ -8,15 +8,14 @@ use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_model::choices::HolderGroup;
 use holdfast_model::jobs::JobView;
-use holdfast_model::seasons::HolderView;
-use http::HeaderMap;
+use holdfast_model::seasons::{HolderView, RenewalState};
 use serde::Deserialize;
 use utoipa::IntoParams;
 
 use super::access::permitted;
 use super::in_orders::parts;
+use super::submission::Submission;
 use crate::app::{App, Ledger};
-use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
@@ -80,8 +79,7 @@ pub async fn holders(
                     seat,
                     category: held.category,
                     price_name: held.price_name,
-                    renewed_by: held.renewed_by,
-                    taken,
+                    renewal: RenewalState { renewed_by: held.renewed_by, taken },
                 });
             }
             rows.push(views);
@@ -113,13 +111,8 @@ request! {
         headers(("Location" = String, description = "The jobs of that date")),
     ))
 )]
-pub async fn message_holders(
-    State(app): State<App>,
-    caller: Caller,
-    PathText(id): PathText,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
+pub async fn message_holders(caller: Caller, request: Submission) -> Result<Response, ApiError> {
+    let Submission { app, id, headers, body, .. } = request;
     let (season, sent, mut errors) = (path_id(&id, "id")?, body.parse_known::<MessageBody>()?, FieldErrors::default());
     let message = changes::required_message(sent.message, &mut errors);
     let invites = errors.optional(sent.to, |raw| names_renewals(&fields::text(raw)?), "to", GROUPS) == Some(true);

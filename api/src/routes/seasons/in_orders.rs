@@ -9,7 +9,7 @@ use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_model::labels::seat_label;
 use holdfast_model::orders::LineView;
-use holdfast_model::seasons::{CardView, OrderSeasonView, OrderSeatView, RenewalSeatView, RenewalView};
+use holdfast_model::seasons::{CardView, OrderSeasonView, OrderSeatView, RenewalSeatView, RenewalState, RenewalView};
 
 use crate::app::Ledger;
 use crate::wire::fields::{self, FieldErrors, Raw};
@@ -66,13 +66,12 @@ pub fn card_view(held: &HeldTicket) -> Option<CardView> {
 pub fn read_renewals(state: &Ledger, order: (OrderId, &Order), now_ms: u64) -> Result<Vec<RenewalView>, StoreError> {
     let views = query::renewals(state, order, now_ms)?.into_iter().map(|renewal| {
         let seats = renewal.seats.into_iter().map(|(seat, ticket_id, category_id)| RenewalSeatView {
-            taken: renewal.taken.contains(&seat.position),
             place: place(seat.labels),
             category: seat.category,
             price_name: seat.price_name,
             ticket_id: ticket_id.filter(|_| !renewal.taken.contains(&seat.position)),
             category_id: category_id.filter(|_| !renewal.taken.contains(&seat.position)),
-            renewed_by: seat.renewed_by,
+            renewal: RenewalState { renewed_by: seat.renewed_by, taken: renewal.taken.contains(&seat.position) },
         });
         let until = rfc3339(renewal.until_ms);
         RenewalView { season_id: renewal.season, name: renewal.name, until, seats: seats.collect() }

@@ -7,6 +7,7 @@ mod holders;
 pub mod in_orders;
 mod map;
 mod orders;
+mod submission;
 mod view;
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};

@@ -12,17 +12,17 @@ use holdfast_model::choices;
 use holdfast_model::orders::OrderView;
 use holdfast_model::seasons::RenewalView;
 use holdfast_raft::node::Consistency;
-use http::{HeaderMap, StatusCode};
+use http::StatusCode;
 
 use super::access::{check_code, permitted};
 use super::body::{SeatBody, season_order};
 use super::in_orders::{read_overrides, read_renewals};
+use super::submission::Submission;
 use crate::app::{App, Ledger};
-use crate::extract::body::JsonBody;
 use crate::extract::declared::Need;
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, idempotency};
+use crate::extract::{Fresh, PathText, ReadQuery, address_quota, idempotency};
 use crate::routes::box_office::buyer_name::read_name;
 use crate::routes::box_office::issue::read_method;
 use crate::routes::box_office::view::{Reader, respond_to_command};
@@ -82,18 +82,17 @@ request! {
 }
 
 async fn place(
-    app: &App,
-    (caller, limited): (&Caller, Limited),
-    headers: &HeaderMap,
+    caller: &Caller,
+    Submission { app, limited, headers, .. }: &Submission,
     (sent, order): (OrderBody<'_>, Box<SeasonOrder>),
     mut errors: FieldErrors,
 ) -> Result<Response, ApiError> {
     let options = OrderOptions::read([sent.code, sent.replace, sent.confirm], &mut errors);
     let OrderOptions { code, replaces, confirms } = errors.settle(Some(options))?;
-    check_code(app, (Some(caller), limited), order.season, code.as_deref()).await?;
+    check_code(app, (Some(caller), *limited), order.season, code.as_deref()).await?;
     let code = code.as_deref().map(Into::into);
     let command = Command::PlaceSeasonOrder { order, code, replaces, tagged: Default::default() };
-    lock(app, caller, limited, headers, Placing { command, confirms }).await
+    lock(app, caller, *limited, headers, Placing { command, confirms }).await
 }
 
 /// `POST /api/seasons/:id/orders`: locks the same seats on all coming dates, or nothing. The order is paid like any other,
@@ -106,19 +105,13 @@ async fn place(
         headers(("Location" = String, description = "The order")),
     ))
 )]
-pub async fn order_season(
-    State(app): State<App>,
-    caller: Caller,
-    limited: Limited,
-    PathText(id): PathText,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
-    let (season, sent, mut errors) = (path_id(&id, "id")?, body.parse_known::<OrderBody>()?, FieldErrors::default());
+pub async fn order_season(caller: Caller, request: Submission) -> Result<Response, ApiError> {
+    let season = path_id(&request.id, "id")?;
+    let (sent, mut errors) = (request.body.parse_known::<OrderBody>()?, FieldErrors::default());
     let is_same = |raw| (fields::id::<SeasonId>(raw) == Some(season)).then_some(());
     errors.optional(sent.season_id, is_same, "seasonId", "Must be the season of the path");
     let order = season_order(season, [sent.seats, sent.total], None, &mut errors);
-    place(&app, (&caller, limited), &headers, (sent, order), errors).await
+    place(&caller, &request, (sent, order), errors).await
 }
 
 /// `POST /api/orders/:id/renewals`: locks seats of one of the caller's orders in a season that renews it.
@@ -130,18 +123,12 @@ pub async fn order_season(
         headers(("Location" = String, description = "The new order")),
     ))
 )]
-pub async fn renew(
-    State(app): State<App>,
-    Holder(caller): Holder,
-    limited: Limited,
-    PathText(id): PathText,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
-    let (id, sent, mut errors) = (path_id(&id, "orderId")?, body.parse_known::<OrderBody>()?, FieldErrors::default());
+pub async fn renew(Holder(caller): Holder, request: Submission) -> Result<Response, ApiError> {
+    let id = path_id(&request.id, "orderId")?;
+    let (sent, mut errors) = (request.body.parse_known::<OrderBody>()?, FieldErrors::default());
     let season = errors.require(fields::id(sent.season_id), "seasonId", "Must be the id of a season");
     let order = season_order(season.unwrap_or_default(), [sent.seats, sent.total], Some(id), &mut errors);
-    place(&app, (&caller, limited), &headers, (sent, order), errors).await
+    place(&caller, &request, (sent, order), errors).await
 }
 
 /// `GET /api/orders/:id/renewals`: returns the seasons in which an order can be renewed now. For its payer, and for staff
@@ -183,14 +170,8 @@ pub async fn renewals(
         headers(("Location" = String, description = "The order, among those of that date")),
     ))
 )]
-pub async fn issue_season(
-    State(app): State<App>,
-    caller: Caller,
-    limited: Limited,
-    PathText(id): PathText,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
+pub async fn issue_season(caller: Caller, request: Submission) -> Result<Response, ApiError> {
+    let Submission { app, limited, id, headers, body } = request;
     let (id, sent, mut errors) = (path_id(&id, "id")?, body.parse_known::<IssueBody>()?, FieldErrors::default());
     let renews = errors.optional(sent.renews, fields::id, "renews", "Must be the id of an order");
     let order = season_order(id, [sent.seats, sent.total], renews, &mut errors);
@@ -219,14 +200,8 @@ pub async fn issue_season(
     request_body = CardBody,
     responses((status = 204, description = "The seat has a new card"))
 )]
-pub async fn replace_card(
-    State(app): State<App>,
-    Holder(caller): Holder,
-    mut limited: Limited,
-    PathText(id): PathText,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
+pub async fn replace_card(Holder(caller): Holder, request: Submission) -> Result<Response, ApiError> {
+    let Submission { app, mut limited, id, headers, body } = request;
     let (id, sent, mut errors) = (path_id(&id, "orderId")?, body.parse_known::<CardBody>()?, FieldErrors::default());
     let seat = errors.number(sent.seat, "seat", 1..=ORDER_TICKETS_MAX as u32);
     let seat = errors.settle(seat)? - 1;

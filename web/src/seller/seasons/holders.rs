@@ -52,8 +52,8 @@ impl CsvRows for Holders {
         let given = [&holder.name, &holder.email, &holder.section, &holder.row, &holder.seat].map(Option::as_deref);
         let texts = given.into_iter().chain([Some(holder.category.as_str()), holder.price_name.as_deref()]);
         let texts = texts.map(|text| guard_formula(text.unwrap_or_default()).into_owned());
-        let renewed = holder.renewed_by.map(number).unwrap_or_default();
-        let taken = if holder.taken { "yes" } else { "" }.to_string();
+        let renewed = holder.renewal.renewed_by.map(number).unwrap_or_default();
+        let taken = if holder.renewal.taken { "yes" } else { "" }.to_string();
         vec![[number(holder.order_id)].into_iter().chain(texts).chain([renewed, taken]).collect()]
     }
 }

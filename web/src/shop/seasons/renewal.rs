@@ -40,7 +40,7 @@ impl Renewal {
         let renewal = renewal.ok_or_else(|| PageError::conflict("renewal_over", t!("refusal-renewal_over")))?;
         let mut seats = Vec::<RenewedSeat>::new();
         for (number, seat) in renewal.seats.iter().enumerate() {
-            let category = seat.category_id.filter(|_| seat.renewed_by.is_none()).map(|id| id.to_string());
+            let category = seat.category_id.filter(|_| seat.renewal.renewed_by.is_none()).map(|id| id.to_string());
             let (category, field) = (category.unwrap_or_default(), format!("{RENEW}{number}"));
             let ticket = seat.ticket_id.map(|id| id.to_string()).unwrap_or_default();
             let value = |price: &SeasonPriceView| format!("{ticket}:{category}:{}:{}", season.minor(price), price.name);
@@ -55,8 +55,8 @@ impl Renewal {
                     .map(|price| (value(price), season.price_label(price), season.minor(price)))
                     .collect(),
                 chosen: if sent.fields().is_empty() { first } else { sent.get(&field).into() },
-                renewed_by: seat.renewed_by,
-                is_taken: seat.taken,
+                renewed_by: seat.renewal.renewed_by,
+                is_taken: seat.renewal.taken,
                 field,
             });
         }
