@@ -78,7 +78,7 @@ impl DaysView {
     }
 
     /// Returns a ticket's kind with its days or its time: `Family · Entry 10:30–11:00`.
-    pub fn beside(&self, kind: &str) -> String {
+    pub fn after_kind(&self, kind: &str) -> String {
         match &self.entry {
             Some(entry) => display::kind_with_days(without_clock(kind), &entry.sentence(), false),
             None => display::kind_with_days(kind, &days_label(&self.day_times), self.is_add_on()),

@@ -124,7 +124,7 @@ impl<'a> SeatView<'a> {
             }
             None => ticket_kind(title, event, place).into(),
         };
-        self.admits.beside(&kind)
+        self.admits.after_kind(&kind)
     }
 
     /// Returns a ticket's title, without a category that only repeats the seat.

@@ -41,7 +41,7 @@ impl SeenTicket<'_> {
 
     /// Returns what tells the ticket apart from others of its show.
     pub fn short_name(&self) -> String {
-        let kind = self.seat.admits.beside(self.kind());
+        let kind = self.seat.admits.after_kind(self.kind());
         match (self.seat.place(), kind.as_str()) {
             (place, "") if place.is_empty() => t!("ticket").into(),
             (place, "") => place,

@@ -76,7 +76,7 @@ impl OfferedTicket<'_> {
     pub fn place(&self) -> String {
         let (place, admits) = (self.seat.place(), &self.seat.admits);
         let name = if place.is_empty() { &*self.title } else { &place };
-        admits.beside(name)
+        admits.after_kind(name)
     }
 
     /// Returns whether both are for one event, which a list then names once.

@@ -146,8 +146,8 @@ pub use rooms::{
 pub use sales::{SaleRecord, sale, sale_records, sales_are_recorded};
 pub use season_map::{PlanDifferences, SeasonMap, plan_differences};
 pub use seasons::{
-    HeldSeat, Renewal, SeasonDates, card_of, code_of_card, is_taken_from_holder, renewable_seats, renewals, season, season_holders,
-    season_job, season_seats_at, seasons,
+    HeldSeat, Renewal, SeasonDates, card_of, code_of_card, is_taken_from_holder, renewable_seats, renewals, season,
+    season_holders, season_job, season_seats_at, seasons,
 };
 pub use seating::{
     SegmentView, categories, category, segment, segments, tickets_of_buyer, waiting_lists_of_user, waiting_party,

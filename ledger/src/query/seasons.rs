@@ -119,7 +119,8 @@ pub fn renewable_seats<S: Read>(
 ) -> Result<u128, StoreError> {
     let mut renewable = 0;
     for (season, holders) in OpenRenewals::from_iter(dates.iter().flat_map(|date| date.open_renewals(now_ms))) {
-        let date: Option<Show> = holders.date().map(|id| state.row_required(Table::Shows, id.as_bytes())).transpose()?;
+        let date: Option<Show> =
+            holders.date().map(|id| state.row_required(Table::Shows, id.as_bytes())).transpose()?;
         for (at, (label, _)) in seats.seats.iter().enumerate().filter(|(at, _)| segment.free >> *at & 1 == 1) {
             let seat = digest(&[&seats.section, &seats.row, label]);
             renewable |= u128::from(state.has_unrenewed_holder((season, holders), date.as_ref(), &seat)?) << at;

@@ -45,7 +45,8 @@ pub(crate) fn table_of(holders: Holders) -> Table {
 
 impl Show {
     pub(crate) fn open_renewals(&self, now_ms: u64) -> impl Iterator<Item = (SeasonId, Holders)> {
-        let open = move |season: &ShowSeason| Some((season.id, season.renews.filter(|it| now_ms < it.until_ms)?.holders));
+        let open =
+            move |season: &ShowSeason| Some((season.id, season.renews.filter(|it| now_ms < it.until_ms)?.holders));
         self.seasons().iter().filter_map(open)
     }
 }

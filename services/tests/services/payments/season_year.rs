@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_events::wire::time::rfc3339;
-use holdfast_model::times::VenueTime;
 use holdfast_ledger::command::Service;
 use holdfast_ledger::entities::Policy;
+use holdfast_model::times::VenueTime;
 use holdfast_services::payments::payout_provider::{PayoutProvider, TransferFilter};
 use holdfast_services::payments::reconcile::reconcile;
 use holdfast_services::payments::sandbox::Sandbox;
@@ -199,7 +199,8 @@ async fn a_season_is_refunded_and_paid_out_game_by_game_to_the_cent() {
     club.agree("after the cancellation").await;
     let statement = all_pages(&organiser, "/api/sales/statement?limit=100").await;
     let games_of = |kind: &str| {
-        let rows = statement.as_array().unwrap().iter().filter(|row| row["orderId"] == of_family && row["kind"] == kind);
+        let rows =
+            statement.as_array().unwrap().iter().filter(|row| row["orderId"] == of_family && row["kind"] == kind);
         Vec::from_iter(rows.rev().map(|row| row["event"].as_str().unwrap().to_string()))
     };
     let sold = games_of("sale");

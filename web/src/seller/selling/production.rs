@@ -43,7 +43,7 @@ impl ProductionPage {
     }
 }
 
-/// Reads the dates that the URL asks for. A long run that is under way begins today.
+/// Reads the dates that the URL asks for. A long run that is in progress begins today.
 async fn read_dates(visit: &Visit, show: &Show) -> Result<DateList, PageError> {
     let list = DateList::read(visit, show, (0, None), ROWS).await?;
     let has_begun = list.dates.first().is_some_and(|first| first.starts_at.ms() < Some(visit.now_ms()));

@@ -124,7 +124,7 @@ impl Ticket {
         let kind = self.seat.kind_in(&self.title, &Default::default());
         let admits = &self.seat.admits;
         match self.place() {
-            place if place.is_empty() => admits.beside(&self.title),
+            place if place.is_empty() => admits.after_kind(&self.title),
             place => holdfast_model::labels::in_one_line(&[place, kind]),
         }
     }

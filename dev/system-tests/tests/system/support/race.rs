@@ -114,7 +114,7 @@ impl Race {
         };
         let leader = cluster.wait_for_leader().await.expect("a leader");
         let kill = async {
-            until("the race is under way", async || decided.load(Ordering::SeqCst) >= BUYERS).await;
+            until("the race is in progress", async || decided.load(Ordering::SeqCst) >= BUYERS).await;
             cluster.kill(leader);
             is_killed.store(true, Ordering::SeqCst);
         };
