@@ -4,7 +4,8 @@
 //! character before it, and a search tries each such character. An address that was indexed below version 9 also has
 //! rows for its other suffixes, which no search needs.
 //!
-//! Since version 12, the addresses at one [`Domain`] share the rows of its suffixes. Older addresses keep their own.
+//! Since version 12, the addresses at one [`Domain`] share the rows of its suffixes, and only every third suffix before
+//! it has a row. So a search also tries the part without its first character. Older addresses keep their rows.
 //!
 //! After the raise to version 6, the sweep indexes the existing users in the order of their ids, and commands leave the
 //! users beyond its cursor to it.
@@ -39,6 +40,21 @@ pub(crate) fn truncated(text: &[u8]) -> &[u8] {
     &text[..text.len().min(SUFFIX_BYTES_MAX)]
 }
 
+/// Returns the suffixes that are long enough for a row, each with its position.
+fn suffixes(text: &str) -> impl Iterator<Item = (usize, &[u8])> {
+    let all = text.char_indices().map(|(at, _)| (at, &text.as_bytes()[at..]));
+    all.filter(|(_, suffix)| suffix.len() >= SUFFIX_BYTES_MIN)
+}
+
+fn suffix_key(suffix: &[u8], owner: &[u8]) -> Vec<u8> {
+    [truncated(suffix), &[0], owner].concat()
+}
+
+/// Returns a text without its first character, unless that would match a whole domain, or leave hardly anything.
+fn tail(text: &[u8]) -> Option<&[u8]> {
+    text.split_first().filter(|(first, rest)| first.is_ascii() && !rest.starts_with(b"@")).map(|(_, rest)| rest)
+}
+
 /// The keys of the suffixes of a text.
 #[derive(Default)]
 struct SuffixKeys {
@@ -48,13 +64,11 @@ struct SuffixKeys {
 }
 
 impl SuffixKeys {
-    /// Returns those of the suffixes that begin in the first `bytes` bytes. Each key ends with `owner`.
-    fn of(folded: &str, bytes: usize, owner: &[u8]) -> SuffixKeys {
+    fn of(folded: &str, owner: &[u8]) -> SuffixKeys {
         let mut keys = SuffixKeys::default();
         let mut is_covered = false;
-        let suffixes = folded[..bytes].char_indices().map(|(at, _)| &folded.as_bytes()[at..]);
-        for suffix in suffixes.filter(|suffix| suffix.len() >= SUFFIX_BYTES_MIN) {
-            let key = [truncated(suffix), &[0], owner].concat();
+        for (_, suffix) in suffixes(folded) {
+            let key = suffix_key(suffix, owner);
             if is_covered { &mut keys.redundant } else { &mut keys.needed }.insert(key);
             is_covered = !is_covered && GUESSED.contains(&suffix[0]);
         }
@@ -63,8 +77,7 @@ impl SuffixKeys {
     }
 
     fn of_address(user: UserId, address: &str) -> SuffixKeys {
-        let folded = email::folded(address);
-        SuffixKeys::of(&folded, folded.len(), user.as_bytes())
+        SuffixKeys::of(&email::folded(address), user.as_bytes())
     }
 
     fn into_keys(mut self, with_redundant: bool) -> Keys {
@@ -92,8 +105,11 @@ impl Domain {
 
     /// Returns its keys in `DomainsByPart`, one for every suffix.
     pub fn keys(&self) -> Keys {
-        let name = self.0.trim_start_matches('@');
-        SuffixKeys::of(name, name.len(), self.0.as_bytes()).into_keys(true)
+        self.each_key().collect()
+    }
+
+    fn each_key(&self) -> impl Iterator<Item = Vec<u8>> {
+        suffixes(self.0.trim_start_matches('@')).map(|(_, suffix)| suffix_key(suffix, self.0.as_bytes()))
     }
 
     /// Returns the prefix of its members' keys in `UsersByEmailPart`.
@@ -108,8 +124,16 @@ impl Domain {
     /// Returns all keys of a member in `UsersByEmailPart`.
     fn keys_of_member(&self, user: UserId, address: &str) -> Keys {
         let folded = email::folded(address);
-        let mut keys = SuffixKeys::of(&folded, folded.len() - self.0.len(), user.as_bytes()).needed;
-        keys.insert(self.member_key(user));
+        let mut keys = Keys::from([self.member_key(user)]);
+        // The suffixes before this position are found by the rows so far.
+        let mut covered = 0;
+        for (at, suffix) in suffixes(&folded).take_while(|(at, _)| at + self.0.len() < folded.len()) {
+            if at >= covered {
+                let (skipped, indexed) = tail(suffix).map_or((0, suffix), |tail| (1, tail));
+                keys.insert(suffix_key(indexed, user.as_bytes()));
+                covered = at + skipped + 1 + usize::from(GUESSED.contains(&indexed[0]));
+            }
+        }
         keys
     }
 }
@@ -118,7 +142,8 @@ impl Domain {
 /// domain that contains it.
 pub(crate) fn search_prefixes(part: &str) -> impl Iterator<Item = Vec<u8>> {
     let guesses = GUESSED.iter().map(std::slice::from_ref).chain([&[][..]]);
-    guesses.map(|before| truncated(&[before, part.as_bytes()].concat()).to_vec())
+    let guessed = guesses.map(|before| truncated(&[before, part.as_bytes()].concat()).to_vec());
+    guessed.chain(tail(part.as_bytes()).map(|tail| truncated(tail).to_vec()))
 }
 
 impl<S: Read> State<S> {
@@ -182,12 +207,11 @@ impl<S: Write> Entry<'_, S> {
 
     /// Writes or deletes the rows of a domain, unless that is done.
     fn list_domain(&mut self, domain: &Domain, is_listed: bool) -> Result<(), StoreError> {
-        for key in domain.keys() {
-            if self.state.set_mark(Table::DomainsByPart, &key, is_listed)? == is_listed {
-                break;
-            }
+        let Some(first) = domain.each_key().next() else { return Ok(()) };
+        if self.state.store.get(Table::DomainsByPart, &first)?.is_some() == is_listed {
+            return Ok(());
         }
-        Ok(())
+        domain.keys().iter().try_for_each(|key| self.state.set_mark(Table::DomainsByPart, key, is_listed).map(drop))
     }
 
     /// Indexes the next users from before version 6.

@@ -114,7 +114,7 @@ fn a_change_or_an_erasure_leaves_nothing_of_the_address() {
             .filter(|(table, key, _)| *table == Table::UsersByEmailPart && is_own(key))
             .count()
     };
-    assert_eq!([rows_of(&account), rows_of(&guest)], [16, 4]);
+    assert_eq!([rows_of(&account), rows_of(&guest)], [16, 3]);
     assert_eq!(shop.addresses("uokka", 1).0.len(), 2);
     shop.check();
     shop.must(&account, Command::ChangeEmail { email: "wombat@example.com".into() });
