@@ -35,9 +35,13 @@ impl<S: Read> State<S> {
 impl<S: Write> Entry<'_, S> {
     /// Marks a seat as free or taken.
     pub fn set_seat(&mut self, show: ShowId, seat: SeatPosition, is_free: bool) -> Result<(), StoreError> {
-        let segment = self.cached.segments.change(self.state, keys::segment(show, seat.segment), None)?;
-        self.cached.unindexed.entry((show, seat.segment)).or_insert(segment.free);
-        segment.free = segment.free & !(1 << seat.position) | u128::from(is_free) << seat.position;
+        let key = keys::segment(show, seat.segment);
+        let was = self.cached.segments.required(self.state, key)?.free;
+        let free = was & !(1 << seat.position) | u128::from(is_free) << seat.position;
+        if free != was {
+            self.cached.unindexed.entry((show, seat.segment)).or_insert(was);
+            self.cached.segments.change(self.state, key, None)?.free = free;
+        }
         Ok(())
     }
 

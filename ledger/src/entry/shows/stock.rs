@@ -105,6 +105,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let keeps_row = before.zip(after).is_some_and(|(before, after)| before.key == after.key);
         let keeps_code = before.zip(after).is_some_and(|(before, after)| before.discount == after.discount);
+        let keeps_buyer = before.zip(after).is_some_and(|(before, after)| before.buyer_key() == after.buyer_key());
         // Entering first keeps an open show listed while its only ticket changes class.
         for (footprint, step) in [(after, Step::Enter), (before, Step::Leave)] {
             let Some(footprint) = footprint else { continue };
@@ -114,7 +115,7 @@ impl<S: Write> Entry<'_, S> {
                 Step::Enter => self.state.mark(table, &key)?,
                 Step::Leave => self.state.unmark(table, &key)?,
             }
-            if let Some(key) = footprint.buyer_key() {
+            if let Some(key) = footprint.buyer_key().filter(|_| !keeps_buyer) {
                 step.count(self.cached.buyers.change(self.state, key, Some(0))?);
             }
             if let Some((allocation, price)) = footprint.allocation.zip(footprint.price_id)
