@@ -86,10 +86,11 @@ impl<S: Write> Entry<'_, S> {
     }
 
     pub(super) fn fill_ticket(&mut self, key: &[u8], ticket: &Ticket) -> Result<usize, StoreError> {
+        let id = id_in(Table::Tickets, key, 0)?;
         if ticket.allocation.is_some() {
-            return Ok(1);
+            return self.unlist_free_seat(TicketId(id), ticket).map(|()| 1);
         }
-        let of_seller = keys::pair(ticket.seller.0, id_in(Table::Tickets, key, 0)?);
+        let of_seller = keys::pair(ticket.seller.0, id);
         self.state.set_mark(Table::TicketsWithoutShow, &of_seller, ticket.show.is_none())?;
         let words = title_words(ticket);
         words.iter().try_for_each(|word| self.state.set_mark(Table::TitleWords, word, true).map(drop))?;

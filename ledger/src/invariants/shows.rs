@@ -67,7 +67,9 @@ impl<S: Read> Scan<'_, S> {
             return Ok(());
         };
         let (key, (table, index_key)) = (footprint.key, footprint.index_row());
-        self.index(table, &index_key, &())?;
+        if self.state.has_index_row(&footprint)? {
+            self.index(table, &index_key, &())?;
+        }
         if let Some(buyer_key) = footprint.buyer_key() {
             *self.recount.buyers.entry(buyer_key.to_vec()).or_default() += 1;
         }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
-use crate::entities::{Category, Occupancy, Show, Stock, StockClass, Ticket, TicketDetails, User};
+use crate::entities::{Category, Occupancy, Segment, SegmentSeats, Show, Stock, StockClass, Ticket, TicketDetails, User};
 use crate::id::{CategoryId, ShowId, TicketId, UserId};
 use crate::identity;
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
@@ -215,8 +215,14 @@ pub fn tickets_of_show<S: Read>(
 ) -> Result<Page<(TicketId, Ticket)>, StoreError> {
     let prefix = keys::show_tickets(show, class);
     let with_row = |id: TicketId| Ok((id, ticket_required(state, id)?));
-    if class == StockClass::Free && super::show(state, show)?.is_some_and(|show| show.organiser.is_none()) {
-        let Page { rows, next } = Sellers::new(state, now_ms).on_sale(&prefix, after, limit.clamp(1, PAGE_ROWS_MAX))?;
+    if class == StockClass::Free
+        && let Some(row) = super::show(state, show)?
+    {
+        let limit = limit.clamp(1, PAGE_ROWS_MAX);
+        let Page { rows, next } = match row.organiser {
+            Some(organiser) => free_seats(state, (show, &row), organiser, after, limit)?,
+            None => Sellers::new(state, now_ms).on_sale(&prefix, after, limit)?,
+        };
         return Ok(Page { rows: rows.iter().map(|key| with_row(key.ticket)).collect::<Result<_, _>>()?, next });
     }
     let list = List { table: Table::TicketsByShow, prefix: &prefix, order: Direction::Ascending };
@@ -226,6 +232,45 @@ pub fn tickets_of_show<S: Read>(
         let id = TicketId(id_at_end(list.table, key)?);
         Ok(super::ticket(state, id)?.map(|ticket| (id, ticket)).filter(is_seat))
     })
+}
+
+/// Returns the free seats of a plan, from the bitmaps of at most [`PAGE_SCAN_MAX`] segments. A cursor is a key of
+/// `TicketsByShow`, because the last release lists those.
+fn free_seats<S: Read>(
+    state: &State<S>,
+    (id, show): (ShowId, &Show),
+    seller: UserId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<ShowTicketKey>, StoreError> {
+    let (class, currency) = (StockClass::Free, show.currency);
+    let key_of = |ticket| ShowTicketKey { show: id, class, currency, price_minor: 0, seller, sale_ends_ms: 0, ticket };
+    let cursor = |key: &ShowTicketKey| Cursor::at(&key.bytes());
+    let last = after.and_then(|after| ShowTicketKey::parse(after.key()));
+    let last: Option<Ticket> = last.map_or(Ok(None), |last| state.row(Table::Tickets, last.ticket.as_bytes()))?;
+    let last = last.and_then(|ticket| ticket.allocation?.seat).map(|seat| (seat.segment, seat.position));
+    let mut rows = Vec::new();
+    for (number, scanned) in (last.map_or(0, |(number, _)| number)..show.segments).zip(1..) {
+        let (key, is_last) = (keys::segment(id, number), scanned == PAGE_SCAN_MAX);
+        let segment: Segment = state.row_required(Table::Segments, &key)?;
+        let free = if show.has_category(segment.category) { segment.free } else { 0 };
+        if free == 0 && !is_last {
+            continue;
+        }
+        let SegmentSeats { seats, .. } = state.row_required(Table::Seats, &key)?;
+        for (position, (_, ticket)) in (0_u8..).zip(&seats) {
+            if (free >> position) & 1 == 1 && last < Some((number, position)) {
+                if rows.len() == limit {
+                    return Ok(Page { next: rows.last().map(cursor), rows });
+                }
+                rows.push(key_of(*ticket));
+            }
+        }
+        if is_last {
+            return Ok(Page { rows, next: seats.last().map(|(_, ticket)| cursor(&key_of(*ticket))) });
+        }
+    }
+    Ok(Page { rows, next: None })
 }
 
 /// Returns the ticket that is on sale, locked or sold for the show and seat of a loose ticket with these details.

@@ -120,7 +120,7 @@ tables! {
     /// user → [`Organiser`](crate::entities::Organiser).
     Organisers = 46,
     /// show, stock class, currency, price, seller, end of the sale, ticket → `()`. Tickets of organised shows have 0 as
-    /// price and end, and free standing ones are left out.
+    /// price and end, and free standing ones are left out. Since version 12, so are their free seats.
     TicketsByShow = 47,
     /// show, seller, end of the sale → [`Stock`](crate::entities::Stock): the tickets of an open show that go off sale
     /// together.

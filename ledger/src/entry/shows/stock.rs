@@ -6,8 +6,9 @@ use crate::entry::shows::index_keys;
 use crate::id::{ID_BYTES, Id, ShowId, TicketId};
 use crate::limits::TIME_MS_MAX;
 use crate::planted::{Bug, at_work};
+use crate::state::State;
 use crate::storage::keys::{self, ShowTicketKey};
-use crate::storage::store::{StoreError, Write};
+use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
 
@@ -57,7 +58,11 @@ impl Footprint {
         Some(keys::pair(self.limited_by?, self.allocation?.buyer?.0))
     }
 
-    /// Returns the ticket's index row.
+    fn is_free_seat(&self) -> bool {
+        self.in_stock && self.key.class == StockClass::Free && self.allocation.is_some_and(|it| it.seat.is_some())
+    }
+
+    /// Returns the ticket's index row, if it [has one](State::has_index_row).
     pub fn index_row(&self) -> (Table, Vec<u8>) {
         match self.allocation {
             Some(Allocation { category, seat: None, .. }) if self.key.class == StockClass::Free => {
@@ -65,6 +70,13 @@ impl Footprint {
             }
             _ => (Table::TicketsByShow, self.key.bytes().to_vec()),
         }
+    }
+}
+
+impl<S: Read> State<S> {
+    /// Since version 12, only its segment's bitmap lists a free seat of a plan. The fill deletes the older rows.
+    pub(crate) fn has_index_row(&self, footprint: &Footprint) -> Result<bool, StoreError> {
+        Ok(!footprint.is_free_seat() || !self.is_indexed(Table::Tickets, footprint.key.ticket.as_bytes())?)
     }
 }
 
@@ -98,22 +110,33 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
+    /// Deletes the row that a free seat had below version 12.
+    pub fn unlist_free_seat(&mut self, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
+        let Some(footprint) = Footprint::of(id, ticket).filter(Footprint::is_free_seat) else { return Ok(()) };
+        self.state.unmark(Table::TicketsByShow, &footprint.key.bytes())
+    }
+
     /// Moves a ticket in the counters and indexes of its show.
     pub fn follow(&mut self, before: Option<Footprint>, after: Option<Footprint>) -> Result<(), StoreError> {
         if before == after {
             return Ok(());
         }
-        let keeps_row = before.zip(after).is_some_and(|(before, after)| before.key == after.key);
+        let listed = |footprint: Option<Footprint>| match footprint {
+            Some(it) => self.state.has_index_row(&it).map(|has_row| has_row.then_some(it.key)),
+            None => Ok(None),
+        };
+        let (row_before, row_after) = (listed(before)?, listed(after)?);
         let keeps_code = before.zip(after).is_some_and(|(before, after)| before.discount == after.discount);
         let keeps_buyer = before.zip(after).is_some_and(|(before, after)| before.buyer_key() == after.buyer_key());
         // Entering first keeps an open show listed while its only ticket changes class.
-        for (footprint, step) in [(after, Step::Enter), (before, Step::Leave)] {
+        for (footprint, row, step) in [(after, row_after, Step::Enter), (before, row_before, Step::Leave)] {
             let Some(footprint) = footprint else { continue };
-            let (table, key) = footprint.index_row();
-            match step {
-                _ if keeps_row => {}
-                Step::Enter => self.state.mark(table, &key)?,
-                Step::Leave => self.state.unmark(table, &key)?,
+            if row.is_some() && row_before != row_after {
+                let (table, key) = footprint.index_row();
+                match step {
+                    Step::Enter => self.state.mark(table, &key)?,
+                    Step::Leave => self.state.unmark(table, &key)?,
+                }
             }
             if let Some(key) = footprint.buyer_key().filter(|_| !keeps_buyer) {
                 step.count(self.cached.buyers.change(self.state, key, Some(0))?);

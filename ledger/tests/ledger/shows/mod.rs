@@ -76,7 +76,11 @@ impl Shop {
     }
 
     fn with_show(tickets_per_buyer_max: u32, capacity: u32) -> Shop {
-        let mut shop = Shop::at(Versions::SHIPPED.max);
+        Shop::with_show_at(Versions::SHIPPED.max, tickets_per_buyer_max, capacity)
+    }
+
+    fn with_show_at(version: Version, tickets_per_buyer_max: u32, capacity: u32) -> Shop {
+        let mut shop = Shop::at(version);
         let create = Command::CreateShow { details: gala(tickets_per_buyer_max), currency: Currency::USD };
         let Reply::Show { show, .. } = shop.sell(create) else { panic!("no show") };
         assert_eq!(show.0.log_index(), SHOW_INDEX);

@@ -73,5 +73,5 @@ fn a_lock_in_a_show_without_a_capacity_needs_no_further_row() {
     shop.sell(Command::AddSeats { show: shop.show, segments: vec![shop.segment(1, 6, None, None)] });
     let buyer = shop.sign_up("buyer");
     let rows = |category| shop.rows_of_lock(&buyer, Command::PlaceBestOrder(shop.party(category, 2))).1;
-    assert_eq!([rows(shop.standing), rows(shop.seated)], [[11, 14], [17, 18]]);
+    assert_eq!([rows(shop.standing), rows(shop.seated)], [[11, 14], [17, 16]]);
 }

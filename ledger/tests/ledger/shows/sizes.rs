@@ -1,7 +1,7 @@
 //! Counts, prices and lists are exact beyond the first page, and the migration is bounded.
 
-use holdfast_ledger::command::{Actor, Command, NewTicket};
-use holdfast_ledger::entities::{StockClass, Ticket, TicketDetails};
+use holdfast_ledger::command::{Actor, Command, NewTicket, PlannedSegment};
+use holdfast_ledger::entities::{Policy, StockClass, Ticket, TicketDetails};
 use holdfast_ledger::id::{ShowId, TicketId};
 use holdfast_ledger::limits::{MIGRATED_PER_ENTRY_MAX, PAGE_SCAN_MAX};
 use holdfast_ledger::money::Currency;
@@ -65,6 +65,50 @@ fn an_evening_counts_and_prices_only_what_can_be_bought() {
     let free =
         all(|after| query::tickets_of_show(&shop.state, first, StockClass::Free, shop.now_ms, after, 100).unwrap());
     assert_eq!(free.iter().map(|(id, _)| *id).collect::<Vec<_>>(), [&cheap[..1], &dear].concat());
+}
+
+#[test]
+fn the_free_seats_of_a_plan_are_listed_once_also_behind_more_full_rows_than_a_page_scans() {
+    let mut shop = Shop::with_show(8, 100);
+    let kept = |row: usize| if (2..PAGE_SCAN_MAX + 9).contains(&row) { 0b111 } else { 0b010 };
+    let planned = |row| {
+        let segment = shop.segment(row, if kept(row) == 0b111 { 1 } else { 3 }, None, None);
+        PlannedSegment { kept: kept(row) & ((1 << segment.seats.len()) - 1), segment, placement: Default::default() }
+    };
+    let segments: Vec<_> = (0..PAGE_SCAN_MAX + 10).map(planned).collect();
+    for segments in segments.chunks(100) {
+        shop.sell(Command::AddPlannedSeats { show: shop.show, segments: segments.to_vec() });
+    }
+    let label = |(_, ticket): (TicketId, Ticket)| (ticket.details.row.unwrap(), ticket.details.seat.unwrap());
+    let expected = [0, 1, PAGE_SCAN_MAX + 9].map(|row| ["1", "3"].map(|seat| (row.to_string(), seat.to_string())));
+    for limit in [1, 3, 100] {
+        let free =
+            all(|after| query::tickets_of_show(&shop.state, shop.show, StockClass::Free, 0, after, limit).unwrap());
+        assert_eq!(Vec::from_iter(free.into_iter().map(label)), expected.concat(), "pages of {limit}");
+    }
+}
+
+#[test]
+fn free_seats_are_locked_released_and_listed_while_the_fill_deletes_their_rows() {
+    let mut shop = Shop::with_show_at(Feature::OrganiserIndexes.since() - 1, 8, 100);
+    shop.sell(Command::AddSeats { show: shop.show, segments: vec![shop.segment(1, 8, None, None)] });
+    let buyer = shop.sign_up("buyer");
+    let policy = Policy { sweep_entries_max: 1, ..shop.state.meta().policy.clone() };
+    shop.must(&Actor::System, Command::SetPolicy(policy));
+    shop.must(&Actor::System, Command::RaiseVersion { to: Versions::SHIPPED.max, certificate: None });
+    let check = |shop: &Shop, free: usize| {
+        shop.check();
+        let page = query::tickets_of_show(&shop.state, shop.show, StockClass::Free, 0, None, 100).unwrap();
+        assert_eq!(page.rows.len(), free);
+    };
+    assert!(!shop.state.is_filled());
+    while !shop.state.is_filled() {
+        let lock = Command::PlaceBestOrder(shop.party(shop.seated, 4));
+        let Reply::Order { order, .. } = shop.must(&buyer, lock) else { panic!("no order") };
+        check(&shop, 4);
+        shop.must(&Actor::System, Command::ReleaseLock { order });
+        check(&shop, 8);
+    }
 }
 
 #[test]
