@@ -249,7 +249,12 @@ impl Ticket {
 
     /// Returns who may use the ticket that `order` has bought.
     pub fn holder(&self, order: &Order) -> UserId {
-        self.custody.holder.unwrap_or(order.user)
+        self.holder_for(order.user)
+    }
+
+    /// Like [`Ticket::holder`], for the order's payer.
+    pub(crate) fn holder_for(&self, payer: UserId) -> UserId {
+        self.custody.holder.unwrap_or(payer)
     }
 
     /// Notes a new transfer or resale, within a change.

@@ -192,6 +192,8 @@ pub(crate) struct Entry<'a, S> {
     recounted: BTreeSet<OrderId>,
     /// The free tickets that the current command has locked or sold, while renewals need to know them.
     pub taken_tickets: Option<Vec<TicketId>>,
+    /// The order whose tickets are being sold, with its payer, so that its row is not read for each of them.
+    completing: Option<(OrderId, UserId)>,
     /// The ledger time of the entry before this one.
     pub previous_ms: u64,
 }
@@ -215,6 +217,7 @@ impl<'a, S: Write> Entry<'a, S> {
             touched: BTreeSet::new(),
             recounted: BTreeSet::new(),
             taken_tickets: None,
+            completing: None,
             previous_ms,
         }
     }

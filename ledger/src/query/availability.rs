@@ -6,7 +6,9 @@ use bytes::Bytes;
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
-use crate::entities::{Category, Occupancy, Segment, SegmentSeats, Show, Stock, StockClass, Ticket, TicketDetails, User};
+use crate::entities::{
+    Category, Occupancy, Segment, SegmentSeats, Show, Stock, StockClass, Ticket, TicketDetails, User,
+};
 use crate::id::{CategoryId, ShowId, TicketId, UserId};
 use crate::identity;
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};

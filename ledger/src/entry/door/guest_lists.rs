@@ -53,7 +53,12 @@ impl<S: Read> State<S> {
 impl<S: Write> Entry<'_, S> {
     /// Moves a changed ticket in the guest lists, and its admission in the counters. `before` is its former row.
     pub fn follow_guest(&mut self, before: Option<GuestKey>, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
-        let after = self.state.guest_key(id, ticket)?;
+        let after = match expected_at(ticket).zip(self.completing) {
+            Some(((door, order), (completed, payer))) if order == completed => {
+                Some(GuestKey { door, holder: ticket.holder_for(payer), ticket: id })
+            }
+            _ => self.state.guest_key(id, ticket)?,
+        };
         if before == after {
             return Ok(());
         }
@@ -71,11 +76,10 @@ impl<S: Write> Entry<'_, S> {
 
     /// Moves the tickets of a stored order in the guest lists, after the order was given to another user.
     pub fn follow_payer(&mut self, id: OrderId, order: &Order, payer_before: UserId) -> Result<(), StoreError> {
-        let before = Order { user: payer_before, ..order.clone() };
         for line in &order.lines {
             let ticket = self.ticket_required(line.ticket)?;
             if let Some((door, _)) = expected_at(&ticket).filter(|(_, sold_to)| *sold_to == id) {
-                let key = GuestKey { door, holder: ticket.holder(&before), ticket: line.ticket };
+                let key = GuestKey { door, holder: ticket.holder_for(payer_before), ticket: line.ticket };
                 self.follow_guest(Some(key), line.ticket, &ticket)?;
             }
         }

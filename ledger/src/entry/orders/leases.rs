@@ -97,6 +97,7 @@ impl<S: Write> Entry<'_, S> {
         self.count_purchase(order)?;
         let keeps_seats = self.has(Feature::SoldSeats);
         let mut tickets = Vec::with_capacity(order.lines.len());
+        self.completing = Some((id, order.user));
         for (at, line) in order.lines.iter().enumerate() {
             let mut ticket = self.ticket_required(line.ticket)?;
             assert_eq!(ticket.holding, expected, "a ticket is sold once, to its holder");
@@ -113,6 +114,7 @@ impl<S: Write> Entry<'_, S> {
             self.close_line_if_gone(line.ticket, &mut ticket)?;
             tickets.push(ticket);
         }
+        self.completing = None;
         if order.is_imported() {
             return Ok(());
         }
