@@ -69,21 +69,28 @@ pub fn html_text(html: &str) -> String {
     text.replace("&nbsp;", " ")
 }
 
-/// Returns the ASCII text of a PDF of ours, whose fonts all have the same codes for it.
+/// Returns the ASCII text of a PDF of ours.
 pub fn pdf_text(pdf: &[u8]) -> String {
     let streams = (0..pdf.len()).filter_map(|at| pdf[at..].strip_prefix(b"\nstream\n"));
     let inflated = streams.filter_map(|stream| {
         let mut text = String::new();
         flate2::read::ZlibDecoder::new(stream).read_to_string(&mut text).ok().map(|_| text)
     });
-    let inflated: Vec<String> = inflated.collect();
-    let table = inflated.iter().find(|text| text.contains("beginbfchar")).expect("a table of characters");
     let number = |hex: &str| u32::from_str_radix(hex.trim_matches(['<', '>']), 16).ok();
-    let pairs = table.lines().filter_map(|line| line.split_once("> <"));
-    let table: BTreeMap<u32, char> =
-        pairs.filter_map(|(code, is)| Some((number(code)?, char::from_u32(number(is)?)?))).collect();
-    let mut text = String::new();
-    for line in inflated.iter().flat_map(|stream| stream.lines()).filter(|line| line.ends_with("] TJ")) {
+    let table = |stream: String| -> BTreeMap<u32, char> {
+        let pairs = stream.lines().filter_map(|line| line.split_once("> <"));
+        pairs.filter_map(|(code, is)| Some((number(code)?, char::from_u32(number(is)?)?))).collect()
+    };
+    // The fonts are numbered in the order of their objects.
+    let tables: Vec<_> = inflated.filter(|text| text.contains("beginbfchar")).map(table).collect();
+    let (mut text, mut table) = (String::new(), tables.first().expect("a table of characters"));
+    for line in pdf.split(|byte| *byte == b'\n').filter_map(|line| std::str::from_utf8(line).ok()) {
+        if let Some((font, _)) = line.strip_prefix("/F").filter(|_| line.ends_with(" Tf")).and_then(|it| it.split_once(' ')) {
+            table = &tables[font.parse::<usize>().expect("a font's number")];
+        }
+        if !line.ends_with("] TJ") {
+            continue;
+        }
         let bytes = string_bytes(line.as_bytes());
         let codes = bytes.as_chunks().0.iter().map(|pair| u32::from(u16::from_be_bytes(*pair)));
         text.extend(codes.map(|code| table.get(&code).copied().filter(char::is_ascii).unwrap_or('?')).chain(['\n']));

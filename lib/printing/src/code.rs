@@ -70,7 +70,7 @@ impl Code {
     }
 
     fn of_modules(width: usize, modules: &[Color]) -> Code {
-        let mut bars = Vec::new();
+        let mut bars = Vec::with_capacity(modules.len() / 3);
         for (y, row) in modules.chunks(width).enumerate() {
             let mut x = QUIET_ZONE;
             for run in row.chunk_by(|left, right| left == right) {
@@ -95,6 +95,22 @@ impl Code {
 
     pub(crate) fn bars(&self) -> &[Bar] {
         &self.bars
+    }
+
+    /// Returns the bars as left, top, width and height. Equal bars of adjacent rows are one rectangle.
+    pub(crate) fn rectangles(&self) -> Vec<[usize; 4]> {
+        let mut rectangles: Vec<[usize; 4]> = Vec::with_capacity(self.bars.len());
+        let mut last_of_column = vec![usize::MAX; self.side];
+        for &Bar { x, y, length } in &self.bars {
+            match rectangles.get_mut(last_of_column[x]) {
+                Some([_, top, width, height]) if *width == length && *top + *height == y => *height += 1,
+                _ => {
+                    last_of_column[x] = rectangles.len();
+                    rectangles.push([x, y, length, 1]);
+                }
+            }
+        }
+        rectangles
     }
 
     /// Returns an `<svg>` element that scales to its box.
@@ -147,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn png_and_svg_have_the_modules_of_the_code() {
+    fn png_svg_and_rectangles_have_the_modules_of_the_code() {
         let text = "https://tickets.example/verify?token=ABC";
         let code = Code::of_ticket("https://tickets.example/", "ABC").unwrap();
         let (width, expected) = modules(text).unwrap();
@@ -164,6 +180,13 @@ mod tests {
         for (at, byte) in pixels.iter().enumerate() {
             let (x, y) = (at % code.side, at / code.side / MODULE_PIXELS);
             assert_eq!(*byte, if is_dark(x, y) { 0 } else { u8::MAX }, "{x}, {y}");
+        }
+        let rectangles = code.rectangles();
+        for (x, y) in (0..code.side * code.side).map(|at| (at % code.side, at / code.side)) {
+            let covers = |[left, top, width, height]: [usize; 4]| {
+                (left..left + width).contains(&x) && (top..top + height).contains(&y)
+            };
+            assert_eq!(rectangles.iter().any(|it| covers(*it)), is_dark(x, y), "{x}, {y}");
         }
         assert!(code.svg().contains("d=\"M4 4h7v1H4z"), "the finder pattern comes first");
         assert!(code.side == 37 && code.svg_file(320).contains("width=\"333\" height=\"333\""));

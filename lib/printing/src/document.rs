@@ -1,11 +1,12 @@
 //! A PDF of A4 pages with text, rules and codes. Positions are in points from the top left corner of a page.
 
-use flate2::Compression;
-use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
+use std::fmt::Write as _;
+
+use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, TextStr};
 
 use crate::Code;
 use crate::shaping::{Drawing, Shaped};
-use crate::subset::{self, Addition, Subset, deflated};
+use crate::subset::{self, Addition, Subset};
 
 pub(crate) const PAGE_WIDTH: f32 = 595.0;
 const PAGE_HEIGHT: f32 = 842.0;
@@ -84,15 +85,12 @@ impl Document {
     /// Draws a code in black, as a square of `side`.
     pub fn code(&mut self, code: &Code, left: f32, top: f32, side: f32) {
         let (scale, page) = (side / code.side() as f32, self.page());
-        page.save_state().transform([scale, 0.0, 0.0, -scale, left, PAGE_HEIGHT - top - scale / 2.0]);
-        // A bar is a line of width 1, which has fewer bytes than a rectangle. In one path, adjacent bars have no seams.
-        let mut path = Vec::with_capacity(code.bars().len() * 20);
-        for bar in code.bars() {
-            add_point(&mut path, [bar.x, bar.y], b'm');
-            add_point(&mut path, [bar.x + bar.length, bar.y], b'l');
-        }
-        page.op(str::from_utf8(&path).expect("digits and letters are ASCII").trim_end());
-        page.stroke().restore_state();
+        page.save_state().set_fill_gray(0.0).transform([scale, 0.0, 0.0, -scale, left, PAGE_HEIGHT - top]);
+        // In one path, adjacent rectangles have no seams.
+        let mut path = Vec::with_capacity(code.bars().len() * 16);
+        code.rectangles().into_iter().for_each(|rectangle| add_rectangle(&mut path, rectangle));
+        page.op(str::from_utf8(&path).expect("digits and letters are ASCII").trim_ascii_end());
+        page.fill_nonzero().restore_state();
     }
 
     /// Draws glyphs that were shaped from a part of `text`. They must have the same size each time.
@@ -103,7 +101,8 @@ impl Document {
             self.subsets.len() - 1
         });
         let (subset, page) = (&mut self.subsets[slot], self.pages.last_mut().expect("a page is added first"));
-        page.begin_text().set_font(Name(font_name(slot).as_bytes()), size).next_line(left, PAGE_HEIGHT - baseline);
+        let [x, y] = [left, PAGE_HEIGHT - baseline].map(|points| (points * 100.0).round() / 100.0);
+        page.begin_text().set_font(Name(font_name(slot).as_bytes()), size).next_line(x, y);
         match shaped.drawing.get().filter(|drawing| subset.repeat(&drawing.additions)) {
             Some(drawing) => drop(page.op(&drawing.operations)),
             None => {
@@ -116,7 +115,7 @@ impl Document {
     }
 
     pub fn finish(self, title: &str) -> Result<Vec<u8>, PdfError> {
-        let mut pdf = Pdf::with_capacity(32 * 1_024);
+        let mut pdf = Pdf::with_capacity(16 * 1_024 + 8 * 1_024 * self.pages.len());
         pdf.catalog(CATALOG).pages(PAGE_TREE);
         pdf.document_info(INFO).title(TextStr(title));
         let font = |slot: usize| Ref::new(FIRST_FONT + subset::OBJECTS * slot as i32);
@@ -144,24 +143,24 @@ impl Document {
             page.parent(PAGE_TREE).media_box(Rect::new(0.0, 0.0, PAGE_WIDTH, PAGE_HEIGHT)).contents(stream);
             page.pair(Name(b"Resources"), RESOURCES);
             page.finish();
-            pdf.stream(stream, &deflated(&content.finish(), Compression::fast())).filter(Filter::FlateDecode);
+            // Compressing a page would cost more than drawing and sending it.
+            pdf.stream(stream, &content.finish());
         }
         Ok(pdf.finish())
     }
 }
 
-/// Adds an operation with a point of a code. A code has a thousand of them, for which the general writer is too slow.
-fn add_point(path: &mut Vec<u8>, point: [usize; 2], operator: u8) {
-    for number in point.map(|number| u8::try_from(number).expect("a code has at most 185 modules a side")) {
-        if number >= 100 {
-            path.push(b'0' + number / 100);
+/// Adds the operation for a rectangle of a code. A code has hundreds of them, for which the general writer is too slow.
+fn add_rectangle(path: &mut Vec<u8>, rectangle: [usize; 4]) {
+    for number in rectangle {
+        let number = u8::try_from(number).expect("a code has at most 185 modules a side");
+        match number {
+            0..10 => path.extend_from_slice(&[b'0' + number, b' ']),
+            10..100 => path.extend_from_slice(&[b'0' + number / 10, b'0' + number % 10, b' ']),
+            _ => path.extend_from_slice(&[b'0' + number / 100, b'0' + number / 10 % 10, b'0' + number % 10, b' ']),
         }
-        if number >= 10 {
-            path.push(b'0' + number / 10 % 10);
-        }
-        path.extend_from_slice(&[b'0' + number % 10, b' ']);
     }
-    path.extend_from_slice(&[operator, b'\n']);
+    path.extend_from_slice(b"re\n");
 }
 
 /// Adds glyphs to their subset, and returns the operations that draw them.
@@ -196,7 +195,7 @@ fn drawing(shaped: &Shaped, text: &str, size: f32, subset: &mut Subset) -> Drawi
     pen.raise(0.0);
     pen.flush();
     let operations =
-        String::from_utf8(operations.finish().into_vec()).expect("strings beyond ASCII are written in hex");
+        String::from_utf8(operations.finish().into_vec()).expect("bytes beyond ASCII are escaped");
     Drawing { operations, additions }
 }
 
@@ -228,19 +227,28 @@ impl Pen<'_> {
         }
     }
 
-    /// Writes the queued glyphs, and returns the page.
+    /// Writes the queued glyphs, and returns the page. The general writer would escape the first byte of each code,
+    /// which is mostly 0, as four.
     fn flush(&mut self) -> &mut Content {
         if !self.queued.is_empty() {
-            let mut operation = self.page.show_positioned();
-            let mut items = operation.items();
-            for adjacent in self.queued.chunk_by(|_, next| next.0 == 0) {
-                if adjacent[0].0 != 0 {
-                    items.adjust(-adjacent[0].0 as f32);
+            let mut shown = String::with_capacity(3 * self.queued.len() + 16);
+            shown.push_str("[(");
+            for (gap, code) in self.queued.drain(..) {
+                if gap != 0 {
+                    write!(shown, "){}(", -gap).expect("a string takes all text");
                 }
-                items.show(Str(&adjacent.iter().flat_map(|(_, code)| code.to_be_bytes()).collect::<Vec<u8>>()));
+                for byte in code.to_be_bytes() {
+                    match byte {
+                        b'\n' => shown.push_str("\\n"),
+                        b'\r' => shown.push_str("\\r"),
+                        b'\\' | b'(' | b')' => shown.extend(['\\', byte.into()]),
+                        0x80.. => write!(shown, "\\{byte:03o}").expect("a string takes all text"),
+                        _ => shown.push(byte.into()),
+                    }
+                }
             }
+            self.page.op(&(shown + ")] TJ"));
         }
-        self.queued.clear();
         self.page
     }
 }
@@ -270,7 +278,7 @@ mod tests {
     fn kerning_moves_a_glyph_to_the_left() {
         let page = page("AV");
         let shown = page.lines().find(|line| line.ends_with("] TJ")).expect("text");
-        assert!(shown.contains(") 64 ("), "{shown}");
+        assert!(shown.contains(")64("), "{shown}");
     }
 
     #[test]
@@ -291,10 +299,17 @@ mod tests {
     }
 
     #[test]
-    fn points_have_up_to_three_digits() {
+    fn a_rectangles_numbers_have_up_to_three_digits() {
         let mut path = Vec::new();
-        add_point(&mut path, [4, 10], b'm');
-        add_point(&mut path, [100, 181], b'l');
-        assert_eq!(path, b"4 10 m\n100 181 l\n");
+        add_rectangle(&mut path, [9, 10, 100, 181]);
+        assert_eq!(path, b"9 10 100 181 re\n");
+    }
+
+    #[test]
+    fn only_the_bytes_that_a_reader_would_change_are_escaped() {
+        let mut page = Content::new();
+        let queued = vec![(0, 0x0128), (0, 0x5c29), (-3, 0x0d0a), (0, 0x0080)];
+        Pen { page: &mut page, queued, gap: 0.0, rise: 0.0 }.flush();
+        assert_eq!(page.finish().into_vec(), b"[(\x01\\(\\\\\\))3(\\r\\n\0\\200)] TJ");
     }
 }

@@ -224,7 +224,7 @@ mod tests {
         let file = tickets(SHOP, &three).unwrap();
         assert!(
             file.starts_with(b"%PDF-") && file.len() < 35_000,
-            "fonts are cut, and pages compressed: {}",
+            "fonts are cut, and pages compact: {}",
             file.len()
         );
         assert!(String::from_utf8_lossy(&file).contains("/Count 3"));

@@ -1,7 +1,8 @@
 //! The part of a font that a PDF contains (ISO 32000-1, section 9.7).
 //!
-//! Cutting and compressing a font costs ten times as much as the rest of a PDF. So a subset always has all of printable
-//! ASCII, which makes it the same for all tickets of a show, and its objects are cached.
+//! Cutting and compressing a font costs ten times as much as the rest of a PDF. So a subset always has the ASCII
+//! characters of seats, names and addresses, which makes it the same for all tickets of a show, and its objects are
+//! cached.
 
 use std::io::Write as _;
 use std::num::NonZero;
@@ -28,6 +29,8 @@ pub(crate) const OBJECTS: i32 = 5;
 const CACHED_MAX: NonZero<usize> = NonZero::new(64).unwrap();
 /// The length limit of a glyph's text, in bytes. The format allows 512 bytes of UTF-16.
 const MEANING_BYTES_MAX: usize = 64;
+/// The characters besides letters and digits that all subsets have.
+const COMMON_SIGNS: &str = " '(),-./:@_";
 const IDENTITY: SystemInfo<'static> = SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
 
 /// Glyphs by their ids in the font, each with the text that it stands for.
@@ -35,7 +38,7 @@ type Glyphs = Vec<(u16, String)>;
 
 /// What all subsets of a font share.
 pub(crate) struct Subsets {
-    /// The missing glyph and printable ASCII, in ascending order.
+    /// The missing glyph and the common characters, in ascending order.
     common: Glyphs,
     /// By the number of their first object, and their further glyphs.
     cached: Mutex<LruCache<(Ref, Glyphs), Arc<Chunk>>>,
@@ -43,7 +46,8 @@ pub(crate) struct Subsets {
 
 impl Subsets {
     pub fn new(charmap: &Charmap<'_>) -> Subsets {
-        let ascii = (' '..='~').filter_map(|letter| Some((charmap.map(letter)?.to_u32() as u16, letter.to_string())));
+        let ascii = (' '..='~').filter(|letter| letter.is_ascii_alphanumeric() || COMMON_SIGNS.contains(*letter));
+        let ascii = ascii.filter_map(|letter| Some((charmap.map(letter)?.to_u32() as u16, letter.to_string())));
         let mut common: Glyphs = ascii.chain([(0, String::new())]).collect();
         common.sort();
         common.dedup_by_key(|(id, _)| *id);
@@ -136,7 +140,7 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
 
     let mut font = chunk.cid_font(descendant);
     font.base_font(name).system_info(IDENTITY).font_descriptor(descriptor);
-    let width = |id: &u16| thousandths(typeface.advance(*id));
+    let width = |id: &u16| thousandths(typeface.advance(*id)).round();
     font.widths().consecutive(0, ids.iter().map(width));
     match compact {
         Some(_) => font.subtype(CidFontType::Type0),
@@ -165,9 +169,9 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
     for (code, (_, meaning)) in (0_u16..).zip(glyphs).filter(|(_, (_, meaning))| !meaning.is_empty()) {
         table.pair_with_multiple(code, meaning.chars());
     }
-    chunk.cmap(meanings, &deflated(&table.finish(), Compression::default())).filter(Filter::FlateDecode);
+    chunk.cmap(meanings, &deflated(&table.finish())).filter(Filter::FlateDecode);
 
-    let compressed = deflated(compact.unwrap_or(&file), Compression::default());
+    let compressed = deflated(compact.unwrap_or(&file));
     let mut stream = chunk.stream(program, &compressed);
     match compact {
         Some(_) => stream.filter(Filter::FlateDecode).pair(Name(b"Subtype"), Name(b"CIDFontType0C")),
@@ -184,8 +188,8 @@ fn subset_name(font: &FontRef<'_>, file: &[u8]) -> String {
     format!("{tag}+{}", name.map_or_else(|| "Font".into(), |name| name.to_string()))
 }
 
-pub(crate) fn deflated(bytes: &[u8], level: Compression) -> Vec<u8> {
-    let mut encoder = ZlibEncoder::new(Vec::new(), level);
+fn deflated(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
     encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("memory takes all bytes")
 }
 
@@ -194,7 +198,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn documents_that_differ_only_in_ascii_share_their_font() {
+    fn documents_that_differ_only_in_common_characters_share_their_font() {
         let typeface: &'static Typeface = Box::leak(Box::new(Typeface::built_in(dejavu::sans::regular())));
         let embedded = |text: &str| {
             let mut subset = Subset::new(typeface);
