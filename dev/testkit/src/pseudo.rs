@@ -85,7 +85,9 @@ pub fn pdf_text(pdf: &[u8]) -> String {
     let tables: Vec<_> = inflated.filter(|text| text.contains("beginbfchar")).map(table).collect();
     let (mut text, mut table) = (String::new(), tables.first().expect("a table of characters"));
     for line in pdf.split(|byte| *byte == b'\n').filter_map(|line| std::str::from_utf8(line).ok()) {
-        if let Some((font, _)) = line.strip_prefix("/F").filter(|_| line.ends_with(" Tf")).and_then(|it| it.split_once(' ')) {
+        if let Some((font, _)) =
+            line.strip_prefix("/F").filter(|_| line.ends_with(" Tf")).and_then(|it| it.split_once(' '))
+        {
             table = &tables[font.parse::<usize>().expect("a font's number")];
         }
         if !line.ends_with("] TJ") {

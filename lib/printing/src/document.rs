@@ -194,8 +194,7 @@ fn drawing(shaped: &Shaped, text: &str, size: f32, subset: &mut Subset) -> Drawi
     }
     pen.raise(0.0);
     pen.flush();
-    let operations =
-        String::from_utf8(operations.finish().into_vec()).expect("bytes beyond ASCII are escaped");
+    let operations = String::from_utf8(operations.finish().into_vec()).expect("bytes beyond ASCII are escaped");
     Drawing { operations, additions }
 }
 

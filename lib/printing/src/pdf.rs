@@ -222,11 +222,7 @@ mod tests {
     fn each_ticket_has_a_page_and_the_same_tickets_are_the_same_bytes() {
         let three = ["Hamlet", "שלום, مرحبا", ""].map(ticket);
         let file = tickets(SHOP, &three).unwrap();
-        assert!(
-            file.starts_with(b"%PDF-") && file.len() < 35_000,
-            "fonts are cut, and pages compact: {}",
-            file.len()
-        );
+        assert!(file.starts_with(b"%PDF-") && file.len() < 35_000, "fonts are cut, and pages compact: {}", file.len());
         assert!(String::from_utf8_lossy(&file).contains("/Count 3"));
         assert_eq!(tickets(SHOP, &three).unwrap(), file);
     }

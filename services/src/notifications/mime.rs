@@ -147,19 +147,21 @@ impl Rendering<'_> {
     }
 
     fn body(&self) -> MultiPart {
-        let boundary = |level: &str| format!("{level}-{:032x}", xxh3_128(self.content.name.as_bytes()));
+        let multipart = |kind: &str, level: &str| {
+            let boundary = xxh3_128(self.content.name.as_bytes());
+            let kind = ContentType::parse(&format!("multipart/{kind}; boundary=\"{level}-{boundary:032x}\""));
+            MultiPart::builder().header(kind.expect("our own content type is valid"))
+        };
         let plain = Plain { view: self }.render().expect("an email has a plain form");
         let html = with_references(Html { view: self }.render().expect("an email has an HTML form"));
         let (plain, html) = (text_part(plain, ContentType::TEXT_PLAIN), text_part(html, ContentType::TEXT_HTML));
-        let text = MultiPart::alternative().boundary(boundary("text")).singlepart(plain);
+        let text = multipart("alternative", "text").singlepart(plain);
         let Attachments { pictures, pdf, calendars, receipts } = self.files;
         let text = if pictures.is_empty() {
             text.singlepart(html)
         } else {
             // RFC 2387, section 3.1, requires the type of the root part.
-            let related = format!("multipart/related; type=\"text/html\"; boundary=\"{}\"", boundary("html"));
-            let related = ContentType::parse(&related).expect("our own content type is valid");
-            let related = MultiPart::builder().header(related).singlepart(html);
+            let related = multipart("related; type=\"text/html\"", "html").singlepart(html);
             text.multipart(pictures.iter().zip(1..).fold(related, |related, ((ticket, png), number)| {
                 let picture = Attachment::new_inline_with_name(self.picture_id(*ticket), format!("code-{number}.png"));
                 related.singlepart(file(picture, png, "image/png"))
@@ -175,7 +177,7 @@ impl Rendering<'_> {
         if pdf.is_none() && calendars.is_empty() && receipts.is_none() {
             return text;
         }
-        let mixed = MultiPart::mixed().boundary(boundary("all")).multipart(text);
+        let mixed = multipart("mixed", "all").multipart(text);
         pdf.into_iter().chain(calendar).chain(receipts).fold(mixed, MultiPart::singlepart)
     }
 }
@@ -253,7 +255,9 @@ impl Email {
         let body = Rendering { content, brand: &brand, files: &files, domain }.body();
         // RFC 3834: suppresses automatic replies.
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
-        let mut builder = Message::builder();
+        let envelope = Envelope::new(Some(sender.mailbox.email.clone()), vec![to.email.clone()]);
+        // Without an envelope, lettre would parse the headers for one.
+        let mut builder = Message::builder().envelope(envelope.expect("it has a recipient"));
         if let Some(contact) = content.reply_to.as_ref().and_then(|contact| in_ascii(contact).parse().ok()) {
             builder = builder.reply_to(Mailbox::new(None, contact));
         }
