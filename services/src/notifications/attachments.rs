@@ -1,7 +1,9 @@
 //! The attachments of an email: an image of each QR code, the PDFs of tickets and receipts, and the calendar file.
 
+use std::collections::BTreeMap;
+
 use holdfast_events::order_number::order_number;
-use holdfast_ledger::id::TicketId;
+use holdfast_ledger::id::{ShowId, TicketId};
 use holdfast_model::amounts::price;
 use holdfast_model::days::DayView;
 use holdfast_model::display::ShowNotes;
@@ -14,6 +16,9 @@ use super::brand::Brand;
 use super::content::{CancelledEntry, EmailContent};
 use super::format::Details;
 use super::passes::Pass;
+
+/// The notes of an email's shows, which are worded once for all their tickets.
+type Notes = BTreeMap<ShowId, ShowNotes>;
 
 #[derive(Default)]
 pub(super) struct Attachments {
@@ -32,12 +37,14 @@ impl Attachments {
     pub(super) fn of(content: &EmailContent, brand: &Brand, sender: &str) -> Attachments {
         let (mut files, mut pages) = (Attachments::default(), Vec::new());
         let (passes, has_cards) = (content.passes.as_deref().unwrap_or_default(), content.has_cards());
+        let notes = content.shows.iter().map(|(id, show)| (*id, super::shows::notes(show, content.time_ms)));
+        let notes = &Notes::from_iter(notes);
         for opened in by_card(passes, |pass| pass.card.as_ref().filter(|_| has_cards)) {
             let (pass, card) = (opened[0], opened[0].card.as_ref().filter(|_| has_cards));
             match card.map_or_else(|| Code::of_ticket(&content.site, &pass.code), |card| Code::new(&card.number)) {
                 Ok(code) => {
                     files.pictures.push((pass.ticket_id, code.png()));
-                    let page = page(content, pass, code);
+                    let page = page(content, notes, pass, code);
                     pages.push(match card {
                         Some(card) => card.printed(page, period(opened.iter().map(|pass| &pass.seat))),
                         None => page,
@@ -65,8 +72,8 @@ impl Attachments {
             }
         }
         let publisher = calendar::Publisher { name: &brand.name, site: &content.site, email: Some(sender) };
-        let entries = entries(content);
-        let cancelled = content.cancelled_entries.iter().filter_map(|it| cancellation(content, it));
+        let entries = entries(content, notes);
+        let cancelled = content.cancelled_entries.iter().filter_map(|it| cancellation(content, notes, it));
         let all = (!entries.is_empty()).then_some(entries).into_iter().chain(cancelled.map(|entry| vec![entry]));
         files.calendars = all.map(|entries| calendar::file(publisher, content.time_ms, &entries)).collect();
         files
@@ -74,21 +81,21 @@ impl Attachments {
 }
 
 /// Returns a ticket's venue with its city, and the notes of its show.
-fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
+fn described(content: &EmailContent, notes: &Notes, details: &Details) -> (String, ShowNotes) {
     let venue = details.seat.venue.as_deref().unwrap_or_default().to_string();
-    match details.seat.show_id.and_then(|id| content.shows.get(&id)) {
-        Some(show) => {
-            let notes = super::shows::notes(show, content.time_ms);
+    match details.seat.show_id.and_then(|id| content.shows.get(&id).zip(notes.get(&id))) {
+        Some((show, notes)) => {
+            let notes = notes.clone();
             (show.address_of(&venue), if details.seat.admits.is_partial() { notes.of_day_ticket() } else { notes })
         }
         None => (venue, ShowNotes::default()),
     }
 }
 
-fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
+fn page(content: &EmailContent, notes: &Notes, pass: &Pass, code: Code) -> pdf::Ticket {
     let details = &pass.details();
     let text = |text: Option<&str>| text.unwrap_or_default().to_string();
-    let (venue, ShowNotes { doors, seller, refund_rule, is_daily }) = described(content, details);
+    let (venue, ShowNotes { doors, seller, refund_rule, is_daily }) = described(content, notes, details);
     let refund_rule =
         if details.seat.delivery.is_some() { holdfast_model::display::sellers_code().into() } else { refund_rule };
     pdf::Ticket {
@@ -110,22 +117,32 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
     }
 }
 
-fn cancellation(content: &EmailContent, CancelledEntry { key, details }: &CancelledEntry) -> Option<calendar::Entry> {
+fn cancellation(
+    content: &EmailContent,
+    notes: &Notes,
+    CancelledEntry { key, details }: &CancelledEntry,
+) -> Option<calendar::Entry> {
     let page = details.seat.show_id.map(|show| format!("/shows/{show}")).unwrap_or_default();
     let cancelled = |entry| calendar::Entry { is_cancelled: true, notes: Vec::new(), ..entry };
-    entry(content, key, details, page).map(cancelled)
+    entry(content, notes, key, details, page).map(cancelled)
 }
 
-fn entries(content: &EmailContent) -> Vec<calendar::Entry> {
+fn entries(content: &EmailContent, notes: &Notes) -> Vec<calendar::Entry> {
     let own = content.passes.as_deref().unwrap_or_default();
     let others = content.other_passes.iter().filter(|other| own.iter().any(|pass| pass.calendar == other.calendar));
     let of_pass =
-        |pass: &Pass| entry(content, &pass.calendar, &pass.details(), format!("/my/tickets/{}", pass.ticket_id));
+        |pass: &Pass| entry(content, notes, &pass.calendar, &pass.details(), format!("/my/tickets/{}", pass.ticket_id));
     own.iter().chain(others).filter_map(of_pass).collect()
 }
 
-fn entry(content: &EmailContent, key: &CalendarKey, details: &Details, page: String) -> Option<calendar::Entry> {
-    let (venue, notes) = described(content, details);
+fn entry(
+    content: &EmailContent,
+    notes: &Notes,
+    key: &CalendarKey,
+    details: &Details,
+    page: String,
+) -> Option<calendar::Entry> {
+    let (venue, notes) = described(content, notes, details);
     let day = |day: &DayView| calendar::Day {
         number: day.number,
         starts_ms: ms(day.starts_at),

@@ -129,10 +129,6 @@ impl Group {
         named_days(self.days.values()).filter(|_| !self.has_all_days)
     }
 
-    pub(super) fn is_same_show(&self, other: &Group) -> bool {
-        (&self.name, self.show, &self.starts, &self.venue) == (&other.name, other.show, &other.starts, &other.venue)
-    }
-
     /// Returns the lines below its name.
     #[cfg(not(madsim))]
     pub(super) fn facts(&self) -> Vec<&str> {

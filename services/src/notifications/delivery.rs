@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
+use futures_util::future::BoxFuture;
 use holdfast_events::consumer::HandlerError;
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_model::services::ContactView;
@@ -42,7 +44,17 @@ pub(super) struct Delivery {
 
 impl Delivery {
     /// Sends the email to its recipient, once. Banned and erased users get no email.
-    pub(super) async fn send(&self, reader: UserId, content: &EmailContent) -> Result<(), HandlerError> {
+    ///
+    /// The future is boxed, because it would be most of the handler's, which is made for every event.
+    pub(super) fn send<'a>(
+        &'a self,
+        reader: UserId,
+        content: &'a EmailContent,
+    ) -> BoxFuture<'a, Result<(), HandlerError>> {
+        self.send_to_user(reader, content).boxed()
+    }
+
+    async fn send_to_user(&self, reader: UserId, content: &EmailContent) -> Result<(), HandlerError> {
         let Some(sending) = self.begin(content)? else { return Ok(()) };
         let path = format!("/api/services/users/{reader}/contact{}", content.link_query());
         let contact = self.api.get::<ContactView>(&path).await;
@@ -58,7 +70,7 @@ impl Delivery {
             None => content.clone(),
         };
         let address = contact.email.unwrap_or_default();
-        content.locale.scope(self.post(sending, &content, (Some(reader), &address), contact.verified)).await
+        content.locale.scope(self.post(sending, content, (Some(reader), &address), contact.verified).boxed()).await
     }
 
     /// Sends the email to an address that may have no account, once and within the daily limit.
@@ -68,7 +80,7 @@ impl Delivery {
         if !matches!(content.template.limit, Limit::Always(_)) {
             content.template.limit = Limit::Always(content.template.name);
         }
-        content.locale.scope(self.post(sending, &content, (None, address), false)).await
+        content.locale.scope(self.post(sending, content, (None, address), false).boxed()).await
     }
 
     /// Returns whether only sellers whom an operator has approved owe this email to a buyer.
@@ -110,10 +122,11 @@ impl Delivery {
         let Some(sending) = self.begin(content)? else { return Ok(Ok(())) };
         let contact = self.api.get::<ContactView>(&format!("/api/services/users/{reader}/contact")).await;
         let address = found(contact)?.and_then(|contact| contact.email).unwrap_or_default();
-        let delivered = match Email::write(content, self.brand.get(&self.api).await?, &self.sender, &address).await {
-            Ok(email) => self.post.deliver(&email).await.map_err(|error| error.to_string()),
-            Err(error) => Err(error.to_string()),
-        };
+        let delivered =
+            match Email::write(content, self.brand.get(&self.api).await?, &self.sender, &address).boxed().await {
+                Ok(email) => self.post.deliver(&email).await.map_err(|error| error.to_string()),
+                Err(error) => Err(error.to_string()),
+            };
         count(content, if delivered.is_ok() { "sent" } else { "refused" });
         if delivered.is_ok() {
             sending.done().map_err(|error| HandlerError::Unavailable(error.to_string()))?;
@@ -134,28 +147,28 @@ impl Delivery {
     async fn post(
         &self,
         sending: Sending,
-        content: &EmailContent,
+        content: EmailContent,
         (reader, address): (Option<UserId>, &str),
         is_confirmed: bool,
     ) -> Result<(), HandlerError> {
         // A guest's address is empty until they give one.
         if address.is_empty() {
-            count(content, "no_reader");
+            count(&content, "no_reader");
             return Ok(());
         }
-        let is_exempt = is_confirmed || !self.limit.counts(content) || self.is_of_approved_sellers(content).await?;
-        let slots = match self.limit.reserve(&self.sent, content, address, is_exempt, self.api.now_s()) {
+        let is_exempt = is_confirmed || !self.limit.counts(&content) || self.is_of_approved_sellers(&content).await?;
+        let slots = match self.limit.reserve(&self.sent, &content, address, is_exempt, self.api.now_s()) {
             Allowance::Unlimited => Vec::new(),
             Allowance::Slots(slots) => slots,
             Allowance::UsedUp => {
                 if let Some((order, kind)) = content.order.zip(content.template.to_buyer) {
                     self.report_withheld(order, kind).await?;
                 }
-                count(content, "limited");
+                count(&content, "limited");
                 return Ok(());
             }
         };
-        let content = &receipts::added(&self.api, shows::described(&self.api, content.clone()).await?).await?;
+        let content = &receipts::added(&self.api, shows::described(&self.api, content).await?).await?;
         let brand = self.brand.with_logo(&self.api, shows::logo(content)).await?;
         let Ok(email) = Email::write(content, brand, &self.sender, address).await else {
             count(content, "no_reader");

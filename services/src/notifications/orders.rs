@@ -1,6 +1,6 @@
 //! Orders and tickets as emails describe them, read from the ledger when an email is written.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 
 use holdfast_events::consumer::HandlerError;
@@ -56,23 +56,28 @@ pub(super) struct Sending {
     pub(super) is_off: bool,
 }
 
+fn is_same_show(one: &Details, other: &Details) -> bool {
+    let (seat, others) = (&one.seat, &other.seat);
+    (one.event(), seat.show_id, seat.starts_at, &seat.time_zone, &seat.venue)
+        == (other.event(), others.show_id, others.starts_at, &others.time_zone, &others.venue)
+}
+
 /// Lists tickets with the texts of their price, and of their note and face value. Each show is named once.
 fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String, String)>) -> Purchase {
     let (mut groups, mut first) = (Vec::<Group>::new(), None);
     let mut seats = Vec::new();
+    let mut first_of_groups: Vec<&Details> = Vec::new();
     for (id, details, price, remarks) in tickets {
         seats.push(&details.seat);
         first.get_or_insert_with(|| details.event_and_day());
         let code_of = (!details.seat.is_sent_by_seller()).then_some(id);
         let line = EmailLine { title: in_one_line(&[details.short_name(), remarks]), price, code_of };
-        let mut own = Group::of(details);
-        match groups.iter_mut().find(|group| group.is_same_show(&own)) {
-            Some(group) => group.add(line, details),
-            None => {
-                own.add(line, details);
-                groups.push(own);
-            }
-        }
+        let at = first_of_groups.iter().position(|first| is_same_show(first, details)).unwrap_or_else(|| {
+            first_of_groups.push(details);
+            groups.push(Group::of(details));
+            groups.len() - 1
+        });
+        groups[at].add(line, details);
     }
     for group in &mut groups {
         if let Some(days) = group.own_days() {
@@ -163,6 +168,16 @@ impl Order {
             Some(season) => purchase.of_season(season, self.period(), self.currency),
             None => purchase,
         }
+    }
+
+    pub(super) fn sellers(&self) -> BTreeSet<UserId> {
+        self.tickets.iter().filter_map(|ticket| ticket.seller).collect()
+    }
+
+    /// Returns whether the buyer has paid the shop for a ticket of this seller.
+    pub(super) fn pays(&self, seller: UserId) -> bool {
+        let has_price = |ticket: &Ticket| ticket.price.minor(self.currency).is_some_and(|minor| minor > 0);
+        !self.is_issued() && self.tickets.iter().any(|ticket| ticket.seller == Some(seller) && has_price(ticket))
     }
 
     /// Returns the part of the order that each seller has sold.

@@ -100,7 +100,7 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
     };
     let picture = show.as_ref().and_then(|(_, show)| show.picture.as_ref());
     let picture_url = picture.map(|paths| format!("{}{}", about.site, paths.small));
-    let counted_for = order.sales().into_keys().next();
+    let counted_for = order.sellers().pop_first();
     let content = EmailContent { picture_url, counted_for, shows: show.into_iter().collect(), ..content };
     mailer.send(order.user_id, &content).await
 }

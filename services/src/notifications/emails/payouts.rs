@@ -154,10 +154,10 @@ pub(super) struct SaleTerms {
 /// because its organiser is usually its operator.
 pub(super) async fn terms(mailer: &Mailer, order: &Order) -> Result<BTreeMap<UserId, SaleTerms>, HandlerError> {
     let mut all = BTreeMap::new();
-    for (seller, purchase) in order.sales() {
+    for seller in order.sellers() {
         let terms = found(mailer.api.get::<PayoutTermsView>(&format!("/api/services/users/{seller}/terms")).await)?;
         let terms =
-            terms.filter(|it| !purchase.is_free && !it.own && (it.enabled || order.has_loose_ticket_of(seller)));
+            terms.filter(|it| order.pays(seller) && !it.own && (it.enabled || order.has_loose_ticket_of(seller)));
         all.extend(terms.map(|it| {
             let sentence = display::payout_terms(it.enabled, &it.fee_percent, it.delay_days);
             (seller, SaleTerms { sentence, is_paid_out: it.enabled })

@@ -205,7 +205,7 @@ async fn tell_sellers_of(
     tickets: &[TicketId],
     content: impl Fn(Purchase) -> EmailContent + Send,
 ) -> Result<(), HandlerError> {
-    let (is_one, mut told) = (order.sales().len() == 1, Ok(()));
+    let (is_one, mut told) = (order.sellers().len() == 1, Ok(()));
     for (seller, purchase) in order.sales_of(tickets) {
         let content = content(purchase);
         let content = if is_one { content } else { content.with_reader(seller) };
