@@ -212,6 +212,7 @@ pub fn respond(app: App, reader: Reader, watched: impl Watched) -> Response {
         stopping,
         watched,
         said_at: Instant::now(),
+        next_wait: None,
         began: false,
         ended: false,
         _slot: slot,
@@ -240,6 +241,8 @@ struct Running<W> {
     watched: W,
     /// When bytes were last sent.
     said_at: Instant,
+    /// What the next poll waits for.
+    next_wait: Option<Wait>,
     began: bool,
     ended: bool,
     _slot: Slot,
@@ -294,6 +297,12 @@ impl<W: Watched> Running<W> {
             return Some(Bytes::from(format!("retry: {RETRY_MS}\n\n")));
         }
         loop {
+            if let Some(wait) = self.next_wait.take() {
+                match self.wait(wait).await {
+                    WakeReason::Look => sleep(self.watched.rest(&self.app)).await,
+                    WakeReason::Stopping => return Some(self.end("stopping")),
+                }
+            }
             self.watched.prepare(&self.app).await;
             let (app, watched) = (&self.app, &mut self.watched);
             let user = self.caller.map(|caller| caller.signed_in.user.0);
@@ -306,15 +315,14 @@ impl<W: Watched> Running<W> {
                 return Some(self.end(reason));
             }
             if !frames.is_empty() {
+                // A stream of rows has sent all that is new. Others may have more.
+                self.next_wait = matches!(wait, Wait::Rows(_)).then_some(wait);
                 return Some(self.say(frame::encode(&frames)));
             }
             if self.said_at.elapsed() >= KEEP_ALIVE {
                 return Some(self.say(Bytes::from_static(b": still here\n\n")));
             }
-            match self.wait(wait).await {
-                WakeReason::Look => sleep(self.watched.rest(&self.app)).await,
-                WakeReason::Stopping => return Some(self.end("stopping")),
-            }
+            self.next_wait = Some(wait);
         }
     }
 

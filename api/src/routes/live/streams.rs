@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::entities::{Order, Payment, Refund};
+use holdfast_ledger::entities::{Change, Order, Payment, Refund};
 use holdfast_ledger::id::{Id, OrderId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -93,12 +93,15 @@ async fn of_order(
 
 /// Returns the log index of the last change of an order and of its last payment; `None` if it is no longer retained.
 fn changed_at(state: &Ledger, id: OrderId, order: &Order) -> Result<Option<u64>, StoreError> {
-    let Some(change) = query::change(state, id.0, order.version)? else { return Ok(None) };
-    let (Some(payment_id), Some(payment)) = (order.payments.last(), last_payment(state, order)?) else {
-        return Ok(Some(change.index));
+    let index = |id: Id, version, in_row: &[Change]| match in_row.last() {
+        Some(change) => Ok(Some(change.index)),
+        None => query::change(state, id, version).map(|change| change.map(|change| change.index)),
     };
-    let of_payment = query::change(state, payment_id.0, payment.version)?;
-    Ok(of_payment.map(|of_payment| of_payment.index.max(change.index)))
+    let Some(of_order) = index(id.0, order.version, &order.last_changes)? else { return Ok(None) };
+    let (Some(payment_id), Some(payment)) = (order.payments.last(), last_payment(state, order)?) else {
+        return Ok(Some(of_order));
+    };
+    Ok(index(payment_id.0, payment.version, &payment.last_changes)?.map(|of_payment| of_payment.max(of_order)))
 }
 
 fn last_payment(state: &Ledger, order: &Order) -> Result<Option<Payment>, StoreError> {
