@@ -1,7 +1,9 @@
 //! The routes of the API, and the layers around them.
 
 use axum::Router;
-use axum::middleware::{from_fn, from_fn_with_state};
+use axum::extract::{Request, State};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::Response;
 use tower::Layer;
 use tower_http::normalize_path::NormalizePathLayer;
 
@@ -91,12 +93,18 @@ fn api(app: &App) -> Router {
     }
     routes
         .into_router()
-        .route_layer(from_fn(api_version::check))
-        .route_layer(from_fn_with_state(bodiless, no_body::reject))
+        .route_layer(from_fn_with_state(bodiless, check_request))
         .fallback(no_route)
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(app.clone(), middleware::outermost))
         .with_state(app.clone())
+}
+
+/// Rejects a body or a version that a route does not take. They share a layer, because each one costs allocations.
+async fn check_request(State(bodiless): State<Bodiless>, request: Request, next: Next) -> Result<Response, ApiError> {
+    let request = no_body::reject(&bodiless, request).await?;
+    api_version::check(&request)?;
+    Ok(next.run(request).await)
 }
 
 /// Adds what comes before all routes of a site.

@@ -3,8 +3,6 @@
 //! A request names its version in `Holdfast-Version`, or has the one to which its API key was pinned.
 
 use axum::extract::Request;
-use axum::middleware::Next;
-use axum::response::{IntoResponse, Response};
 use holdfast_ledger::entities::ApiVersion;
 use http::HeaderName;
 
@@ -28,8 +26,8 @@ fn removed(field: &'static str) -> ApiError {
     ApiError::bad_field(field, "invalid", message)
 }
 
-/// The middleware that rejects a version which is not served. The header overrides a key's pin.
-pub async fn check(request: Request, next: Next) -> Response {
+/// Rejects a version which is not served. The header overrides a key's pin.
+pub fn check(request: &Request) -> Result<(), ApiError> {
     let caller = request.extensions().get::<Identity>().and_then(Identity::caller);
     let pinned = caller.and_then(|caller| caller.pinned_version);
     let mut named = request.headers().get_all(HEADER).iter().peekable();
@@ -37,8 +35,5 @@ pub async fn check(request: Request, next: Next) -> Response {
         None => (pinned == Some(ApiVersion::V0_3)).then(|| removed("Holdfast-Version")),
         Some(_) => named.find_map(|value| served(value.to_str().unwrap_or_default(), "Holdfast-Version").err()),
     };
-    match error {
-        Some(error) => error.into_response(),
-        None => next.run(request).await,
-    }
+    error.map_or(Ok(()), Err)
 }

@@ -7,9 +7,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use axum::body::{Body, HttpBody};
-use axum::extract::{MatchedPath, Request, State};
-use axum::middleware::Next;
-use axum::response::Response;
+use axum::extract::{MatchedPath, Request};
 use http::Method;
 use serde::Deserialize;
 
@@ -57,16 +55,16 @@ impl Bodiless {
 }
 
 /// Lets a request pass unless it has a body that its route would ignore. `{}` and `null` are treated as no body.
-pub async fn reject(State(routes): State<Bodiless>, request: Request, next: Next) -> Result<Response, ApiError> {
+pub async fn reject(routes: &Bodiless, request: Request) -> Result<Request, ApiError> {
     if request.body().is_end_stream() || !routes.covers(&request) {
-        return Ok(next.run(request).await);
+        return Ok(request);
     }
     let (parts, sent) = request.into_parts();
     let bytes = body::read(sent, BODY_BYTES_MAX).await?;
     if !matches!(bytes.trim_ascii(), b"" | b"null") {
         JsonBody::<BODY_BYTES_MAX>::new(bytes).parse_known::<Empty>()?;
     }
-    Ok(next.run(Request::from_parts(parts, Body::empty())).await)
+    Ok(Request::from_parts(parts, Body::empty()))
 }
 
 /// The body of a route that took none in earlier releases. It is read whatever its media type, and `null` is treated as
