@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use holdfast_ledger::entities::Show;
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
@@ -67,7 +68,15 @@ impl SectionCache {
     /// Returns the sections of a show that has `segments` segments in this node's state.
     pub async fn of(&self, node: &Node, show: ShowId, segments: u32) -> Result<Arc<Sections>, Unavailable> {
         let row = node.read(Consistency::Stale, |state| query::show(state, show)).await?;
-        let key = format!("{show}-{}", row.map_or(0, |row| row.past.categories_deleted));
+        self.read(node, show, segments, format!("{show}-{}", row.map_or(0, |row| row.past.categories_deleted))).await
+    }
+
+    /// Like [`SectionCache::of`], for a caller who has just read the show.
+    pub async fn of_show(&self, node: &Node, id: ShowId, show: &Show) -> Result<Arc<Sections>, Unavailable> {
+        self.read(node, id, show.segments, format!("{id}-{}", show.past.categories_deleted)).await
+    }
+
+    async fn read(&self, node: &Node, show: ShowId, segments: u32, key: String) -> Result<Arc<Sections>, Unavailable> {
         let mut sections = self.0.get(&key).unwrap_or_default();
         if sections.segments >= segments {
             return Ok(sections);

@@ -168,7 +168,12 @@ pub fn held_in<S: Read>(
 ) -> Result<HeldTickets, StoreError> {
     let (order, mut tickets) = (rows.order, Vec::new());
     if order.status == OrderStatus::Complete {
-        for (line, refundable_minor) in order.lines.iter().zip(state.refundable_lines(rows.id, order)?) {
+        let refundable = match order.refunds.count == 0 && order.refunded_minor == 0 {
+            // If its whole payment goes back, nobody holds the tickets.
+            true => order.lines.iter().map(|line| line.price_minor).collect(),
+            false => state.refundable_lines(rows.id, order)?,
+        };
+        for (line, refundable_minor) in order.lines.iter().zip(refundable) {
             let Some(ticket) = rows.existing(line.ticket) else { continue };
             let sold = Purchase {
                 id: line.ticket,

@@ -232,7 +232,7 @@ pub async fn show(
     };
     let seen = found(app.read(freshness, find).await?)?;
     let ((other_dates, resale_offers), detailed) = seen.value;
-    let sections = app.sections.of(&app.node, id, detailed.stocked.show.segments).await?;
+    let sections = app.sections.of_show(&app.node, id, &detailed.stocked.show).await?;
     let mut view =
         ShowView { other_dates: Some(other_dates), resale_offers: Some(resale_offers), ..detailed.view(code) };
     view.sections = Some(sections.names().into_iter().map(Into::into).collect());
