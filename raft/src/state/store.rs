@@ -21,7 +21,7 @@ use super::effort::Effort;
 use super::ends::Ends;
 use super::key::Key;
 use super::overlay::{Changes, Overlay, Row};
-use super::page_cache::{Page, PageCache, PageRequest};
+use super::page_cache::{FirstRows, Page, PageCache, PageRequest};
 use super::starts::{Start, Starts};
 use super::watches::{RowWatch, Watches};
 use crate::engine::{EngineError, SharedEngine};
@@ -284,9 +284,9 @@ impl StateStore {
     }
 
     /// Reads rows from the engine, or from the cache of its pages.
-    fn page(&self, request: &PageRequest) -> Result<Page, StoreError> {
+    fn page(&self, request: &PageRequest) -> Result<FirstRows, StoreError> {
         if self.is_beyond_end(request.table, &request.from)? {
-            return Ok(Page::new());
+            return Ok((Page::new(), true));
         }
         let pages = || self.pages.lock().expect("nothing panics while it holds the pages");
         if let Some(page) = request.is_cached().then(|| pages().get(request)).flatten() {
@@ -294,10 +294,11 @@ impl StateStore {
         }
         let PageRequest { table, from, to, order, rows } = request;
         let page = self.engine_range(*table, from, to.as_deref(), *order, *rows)?;
+        let is_whole = page.len() < *rows;
         if request.is_cached() {
-            pages().insert(request.clone(), page.clone());
+            pages().insert(request, (page.clone(), is_whole));
         }
-        Ok(page)
+        Ok((page, is_whole))
     }
 
     /// Returns a range of the engine's rows with the changes above them.
@@ -362,14 +363,13 @@ impl<'a> Stored<'a> {
         Stored { store, rest: PageRequest { table, from, to, order, rows: 0 }, page: Vec::new(), ended: false }
     }
 
-    /// Reads the next page of `rows` rows if the last one is used up.
+    /// Reads the next page of up to `rows` rows if the last one is used up.
     fn fill(&mut self, rows: usize) -> Result<(), StoreError> {
         if self.ended || !self.page.is_empty() {
             return Ok(());
         }
         self.rest.rows = rows;
-        self.page = self.store.page(&self.rest)?;
-        self.ended = self.page.len() < rows;
+        (self.page, self.ended) = self.store.page(&self.rest)?;
         if let Some((last, _)) = self.page.last() {
             match self.rest.order {
                 Order::Ascending => self.rest.from = [last, &[0][..]].concat().into(),
