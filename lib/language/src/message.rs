@@ -5,15 +5,9 @@
 
 use std::fmt::{self, Display};
 
-use fluent_bundle::FluentArgs;
-use fluent_bundle::types::{FluentNumber, FluentNumberOptions};
-
 use crate::catalogue::Entry;
 use crate::locale::Locale;
 use crate::numbers::COUNT_MARK;
-
-/// The marks of the variables other than `count`, which follow its own.
-const MARKS: [&str; 5] = ["\u{fdd1}", "\u{fdd2}", "\u{fdd3}", "\u{fdd4}", "\u{fdd5}"];
 
 fn entry(id: &str) -> &'static Entry {
     Locale::current().entry(id).unwrap_or_else(|| panic!("the English catalogue lacks {id}"))
@@ -83,19 +77,20 @@ impl Message {
     }
 
     fn with_marks(&self) -> std::borrow::Cow<'static, str> {
-        let mut variables: FluentArgs = self.values.iter().map(|value| value.name).zip(MARKS).collect();
-        if let Some((count, _)) = self.count {
-            let options = FluentNumberOptions { use_grouping: false, ..Default::default() };
-            variables.set("count", FluentNumber::new(count as f64, options));
-        }
-        entry(self.id).format(&variables)
+        let count = self.count.as_ref().map(|(count, _)| *count);
+        entry(self.id).with_marks(count, self.values.iter().map(|value| value.name))
     }
 
-    fn filled(&self, marked: &str, is_html: bool) -> String {
+    fn filled(&self, mut marked: &str, is_html: bool) -> String {
         let mut text = String::with_capacity(marked.len() + 32);
         // The length of the text after the latest value, which may bring the full stop of its sentence.
         let mut value_end = 0;
-        for character in marked.chars() {
+        let mark_start = COUNT_MARK.encode_utf8(&mut [0; 4]).as_bytes()[0];
+        while let Some(at) = marked.bytes().position(|byte| byte == b'.' || byte == mark_start) {
+            let mut rest = marked[at..].chars();
+            let character = rest.next().expect("a character begins here");
+            text.push_str(&marked[..at]);
+            marked = rest.as_str();
             if character == '.' && ends_with_full_stop(&text, std::mem::take(&mut value_end)) {
                 continue;
             }
@@ -113,7 +108,7 @@ impl Message {
                 },
             }
         }
-        text
+        text + marked
     }
 
     pub fn to_text(&self) -> String {
