@@ -1,8 +1,21 @@
 //! Times as people read them. Times of an event are in the time zone of its venue.
 
+use std::cell::RefCell;
+use std::collections::VecDeque;
+
 use holdfast_events::wire::time::{Rfc3339, parse_rfc3339};
 use holdfast_intake::moment::Zone;
 use holdfast_language::{DateStyle, Locale, t};
+
+/// The times that a thread keeps. A page or an email names its show's start several times, and so does the next.
+const KEPT_MAX: usize = 8;
+
+/// A time, the name of its zone, and the tag of a language.
+type Key = (Rfc3339, Option<String>, &'static str);
+
+thread_local! {
+    static KEPT: RefCell<VecDeque<(Key, VenueTime)>> = const { RefCell::new(VecDeque::new()) };
+}
 
 /// A time in the time zone of a venue.
 #[derive(Clone)]
@@ -25,6 +38,16 @@ pub struct VenueTime {
 impl VenueTime {
     /// Returns a time in the named zone, or in UTC if none is named.
     pub fn of(moment: &Rfc3339, zone: Option<&str>) -> VenueTime {
+        let key = (*moment, zone.map(String::from), Locale::current().tag());
+        KEPT.with_borrow_mut(|kept| {
+            let found = kept.iter().position(|(other, _)| *other == key).and_then(|at| kept.remove(at));
+            kept.truncate(KEPT_MAX - 1);
+            kept.push_front(found.unwrap_or_else(|| (key, VenueTime::worded(moment, zone))));
+            kept[0].1.clone()
+        })
+    }
+
+    fn worded(moment: &Rfc3339, zone: Option<&str>) -> VenueTime {
         let named = zone.and_then(|name| Zone::read(name).ok());
         let has_zone = named.is_some();
         let iso = moment.as_str().to_string();

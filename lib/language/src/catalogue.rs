@@ -40,7 +40,11 @@ impl Entry {
     }
 
     /// Returns the message with a mark in the place of each variable.
-    pub fn with_marks(&self, count: Option<u64>, names: impl Iterator<Item = &'static str> + Clone) -> Cow<'static, str> {
+    pub fn with_marks(
+        &self,
+        count: Option<u64>,
+        names: impl Iterator<Item = &'static str> + Clone,
+    ) -> Cow<'static, str> {
         if count <= Some(KEPT_COUNT_MAX) { self.kept(count, names).into() } else { self.format(count, names) }
     }
 
@@ -82,9 +86,9 @@ impl Catalogue {
                     .messages
                     .iter()
                     .filter(|(id, _)| is_own || !(id.starts_with(dates::PREFIX) || *id == "language-name"));
-                entries.extend(taken.map(|&(id, pattern)| {
-                    (id, Entry { bundle: file.bundle, pattern, forms: RwLock::default() })
-                }));
+                entries.extend(
+                    taken.map(|&(id, pattern)| (id, Entry { bundle: file.bundle, pattern, forms: RwLock::default() })),
+                );
             }
         }
         Catalogue { tag, numbers: Numbers::of(tag), entries, dates: Default::default() }

@@ -434,7 +434,11 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         bought,
         renewals,
         history,
-        receipts: receipts.iter().map(ReceiptView::in_current_language).collect(),
+        // The page names each document, and shows none of its lines.
+        receipts: receipts
+            .into_iter()
+            .map(|it| ReceiptView { lines: Vec::new(), ..it }.in_current_language())
+            .collect(),
         form_state,
         alert: String::new(),
         notice,

@@ -3,8 +3,7 @@
 
 use std::borrow::Borrow;
 
-use holdfast_events::wire::time::Rfc3339;
-use holdfast_intake::moment;
+use holdfast_events::wire::time::{Rfc3339, parse_rfc3339};
 use holdfast_language::DateStyle;
 pub use holdfast_model::times::duration;
 use holdfast_model::times::{VenueTime, clock_in_utc, full_in_utc, in_utc};
@@ -45,7 +44,7 @@ pub trait MomentExt: Borrow<Moment> {
 
     /// Returns the time in milliseconds since the Unix epoch.
     fn ms(&self) -> Option<u64> {
-        moment::read(self.iso(), moment::Expected::default()).ok()
+        parse_rfc3339(self.iso())
     }
 
     /// Returns the time in the named zone, or in UTC if none is named.
