@@ -193,6 +193,37 @@ async fn a_check_finds_a_wrong_login_and_sends_nothing() {
 }
 
 #[tokio::test]
+async fn the_login_uses_plain_or_login_and_no_other_mechanism() {
+    let login = [("AUTH LOGIN", "334 VXNlcm5hbWU6"), ("dXNlcg==", "334 UGFzc3dvcmQ6"), ("c2VjcmV0", "235 ok")];
+    let plain = [("AUTH PLAIN AHVzZXIAc2VjcmV0", "235 ok")];
+    for (offered, steps) in
+        [("CRAM-MD5 LOGIN PLAIN", &plain[..]), ("CRAM-MD5 LOGIN", &login[..]), ("CRAM-MD5", &[][..])]
+    {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let smtp = Smtp::new(&format!("smtp://user:secret@{}", listener.local_addr().expect("an address")));
+        let (smtp, sender) = (smtp.expect("a URL"), "tickets@example.org".parse().expect("an address"));
+        let offers = format!("250-test\r\n250-AUTH={offered}\r\n250 AUTH {offered}");
+        let mut script = vec![("EHLO example.org", offers.as_str())];
+        script.extend(steps);
+        if !steps.is_empty() {
+            script.extend([("MAIL FROM:<tickets@example.org>", "250 ok"), ("QUIT", "221 bye")]);
+        }
+        let server = async {
+            let mut connection = BufReader::new(listener.accept().await.expect("a connection").0);
+            connection.write_all(b"220 test\r\n").await.expect("a greeting");
+            let mut lines = connection.lines();
+            for (command, reply) in script {
+                assert_eq!(lines.next_line().await.expect("a line").as_deref(), Some(command));
+                lines.get_mut().write_all(format!("{reply}\r\n").as_bytes()).await.expect("a reply");
+            }
+            assert_eq!(lines.next_line().await.expect("the end"), None);
+        };
+        let (checked, ()) = futures_util::future::join(smtp.check(&sender), server).await;
+        assert_eq!(checked.is_ok(), !steps.is_empty(), "{offered}: {checked:?}");
+    }
+}
+
+#[tokio::test]
 async fn the_rejection_of_one_email_keeps_it_and_blocks_no_other() {
     let (server, url) = Server::start(&[Says::InvalidDomain; 8]).await;
     let smtp = Arc::new(Smtp::new(&url).expect("a URL"));
