@@ -7,7 +7,7 @@ use axum::body::Body;
 use axum::{Router, extract::Request};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use holdfast_ledger::command::Service;
+use holdfast_ledger::command::{Command, RefundPart, Service};
 use holdfast_ledger::id::PaymentId;
 use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::payments::row::{PaymentRow, Revision};
@@ -26,6 +26,7 @@ const NEW: Revision = Revision { lineage: 0, version: 0 };
 struct Recorder {
     api: InProcess<Router, Body>,
     payments: Mutex<Vec<PaymentId>>,
+    queries: Mutex<Vec<String>>,
 }
 
 impl Api for Recorder {
@@ -33,12 +34,13 @@ impl Api for Recorder {
         let path = request.uri().path().strip_prefix("/api/services/payments/");
         let payment = path.and_then(|path| path.split('/').next()?.parse::<PaymentId>().ok());
         self.payments.lock().unwrap().extend(payment);
+        self.queries.lock().unwrap().extend(request.uri().query().map(String::from));
         self.api.call(request)
     }
 }
 
 fn recorded_saga(world: &World, settings: Settings) -> (Saga, Arc<Recorder>) {
-    let recorder = Arc::new(Recorder { api: world.api(), payments: Mutex::default() });
+    let recorder = Arc::new(Recorder { api: world.api(), payments: Mutex::default(), queries: Mutex::default() });
     let api = Signed::new(recorder.clone(), key(Service::Payments), "holdfast", clock::wall());
     (Saga::new(api, Arc::new(Sandbox::default()), settings), recorder)
 }
@@ -130,4 +132,35 @@ async fn a_sandbox_with_live_limits_rejects_the_excess_of_an_endpoint_and_of_the
     };
     assert_eq!(tokio::join!(biased; rejected(""), rejected("/pi_1/confirm"), rejected("/pi_1/capture")), (5, 5, 30));
     assert_eq!(conditions.payments_per_s(), Some(50.0 / 2.6));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_busy_service_without_events_lists_only_new_payments_and_still_refunds_an_old_one() {
+    let world = World::new(usual()).await;
+    let (saga, recorder) = recorded_saga(&world, Settings { sweep_interval: None, ..Settings::default() });
+    let notify = async {
+        loop {
+            saga.notify();
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+    };
+    let sale = async {
+        let (_, order, old) = world.paid_with("tok_visa").await;
+        captured(&world, old.parse().unwrap()).await;
+        let mut slow = Vec::new();
+        for _ in 0..8 {
+            slow.push(world.paid_with("tok_slow").await.2);
+        }
+        let new = requested(&world, 1).await[0];
+        captured(&world, new).await;
+        let part = RefundPart::Amount("5".parse().unwrap());
+        world.as_system(Command::RefundLines { order: order.parse().unwrap(), part }).await;
+        world.payment_until(&old, |row| row["refundedMinor"] == 500).await;
+        assert_eq!(world.payment(&slow[0]).await["status"], "requested", "the service is still busy");
+    };
+    tokio::select! {
+        () = saga.run(notify) => unreachable!("nothing stops the service"),
+        () = sale => {}
+    }
+    assert!(recorder.queries.lock().unwrap().iter().any(|query| query.contains("after=")));
 }
