@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{Command, NewAnswer};
-use holdfast_ledger::entities::{Order, Permission, TICKED};
+use holdfast_ledger::entities::{Permission, TICKED};
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::limits::ANSWERS_MAX;
 use holdfast_ledger::query::{self, AnsweredSlot};
@@ -73,16 +73,16 @@ pub fn read_answers(elements: Option<Vec<&RawValue>>, errors: &mut FieldErrors) 
 /// Returns the questions that an order asks `reader`, or all of them for staff, who are `None`.
 pub fn views(
     state: &Ledger,
-    (id, order): (OrderId, &Order),
+    rows: &query::OrderRows,
     reader: Option<UserId>,
     now_ms: u64,
 ) -> Result<Vec<AnswerView>, StoreError> {
     let mut views = Vec::new();
-    for AnsweredSlot { slot, value, answered_ms, wording } in query::answered_slots(state, id, order)? {
+    for AnsweredSlot { slot, value, answered_ms, wording } in query::answered_slots_in(state, rows)? {
         if reader.is_some_and(|reader| reader != slot.user) {
             continue;
         }
-        let ticket = slot.ticket.map_or(Ok(None), |ticket| query::ticket(state, ticket))?;
+        let ticket = slot.ticket.map_or(Ok(None), |ticket| rows.ticket(state, ticket))?;
         views.push(AnswerView {
             question_id: slot.question.id.clone(),
             ticket_id: slot.ticket,
@@ -121,7 +121,7 @@ impl Seen {
             is_staff = is_staff && query::may(state, caller.principal(), organiser, Permission::FindOrders)?;
         }
         let (user, now_ms) = (caller.signed_in.user, app.time_of(state).now_ms);
-        let views = views(state, (id, &order), (!is_staff).then_some(user), now_ms)?;
+        let views = views(state, &query::OrderRows::read(state, id, &order)?, (!is_staff).then_some(user), now_ms)?;
         Ok(Some(Seen { is_own: !is_staff && (order.user == user || !views.is_empty()), views, is_staff }))
     }
 

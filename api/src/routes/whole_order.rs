@@ -134,10 +134,7 @@ impl Parts {
             email: read_order_email(state, caller, id)?,
             renewals: read_renewals(state, (id, order), app.time_of(state).now_ms)?,
             methods: query::methods_of_order(state, order)?,
-            answers: match rows.has_questions() {
-                true => answers::views(state, (id, order), Some(order.user), app.time_of(state).now_ms)?,
-                false => Vec::new(),
-            },
+            answers: answers::views(state, &rows, Some(order.user), app.time_of(state).now_ms)?,
             details: OrderDetails::of_rows(state, rows)?,
         })
     }

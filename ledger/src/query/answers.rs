@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use super::tickets::ticket_required;
-use crate::entities::{Answer, Answers, Category, Order, QuestionKind, Show};
+use super::order_rows::OrderRows;
+use super::tickets::LastShow;
+use crate::entities::{Answer, Answers, Category, Order, QuestionKind};
 use crate::entry::questions::counts::{counted_questions, question_prefix};
 use crate::entry::questions::slots::{Slot, add_slots};
 use crate::id::{OrderId, ShowId, UserId};
@@ -26,19 +27,36 @@ pub struct AnsweredSlot {
 
 /// Returns the questions of the order, and then those of each ticket. A hidden one is listed only with an answer.
 pub fn answered_slots<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<AnsweredSlot>, StoreError> {
-    let mut shows: BTreeMap<ShowId, Show> = BTreeMap::new();
+    let mut shows = LastShow::default();
     for show in &order.shows {
-        shows.insert(*show, state.row_required(Table::Shows, show.as_bytes())?);
+        if !shows.required(state, *show)?.all_questions().is_empty() {
+            return answered_slots_in(state, &OrderRows::read_after(state, &mut shows, id, order)?);
+        }
     }
-    shows.retain(|_, show| !show.all_questions().is_empty());
-    let mut slots = Vec::new();
-    for (at, line) in order.lines.iter().enumerate().filter(|_| !shows.is_empty()) {
-        let ticket = ticket_required(state, line.ticket)?;
-        let Some((show, allocation)) = ticket.show.and_then(|show| shows.get(&show)).zip(ticket.allocation) else {
+    Ok(Vec::new())
+}
+
+/// Like [`answered_slots`], for a caller who has read the order's rows.
+pub fn answered_slots_in<S: Read>(state: &State<S>, order_rows: &OrderRows) -> Result<Vec<AnsweredSlot>, StoreError> {
+    let OrderRows { id, order, .. } = *order_rows;
+    let (mut slots, mut categories) = (Vec::new(), BTreeMap::new());
+    for (at, line) in order.lines.iter().enumerate() {
+        let Some(ticket) = order_rows.tickets.get(&line.ticket) else { continue };
+        let Some((show, allocation)) = ticket.show.filter(|show| order.shows.contains(show)).zip(ticket.allocation)
+        else {
             continue;
         };
-        let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
-        add_slots(&mut slots, (id, order), (at, &ticket), (show, &category));
+        let show = order_rows.show(state, show)?;
+        if show.all_questions().is_empty() {
+            continue;
+        }
+        let category: &Category = match categories.entry(allocation.category) {
+            Entry::Occupied(row) => row.into_mut(),
+            Entry::Vacant(row) => {
+                row.insert(state.row_required::<Category>(Table::Categories, allocation.category.as_bytes())?)
+            }
+        };
+        add_slots(&mut slots, (id, order), (at, ticket), (&*show, category));
     }
     slots.sort_by_key(|slot| slot.line);
     let (mut rows, mut answered): (BTreeMap<UserId, Answers>, _) = (BTreeMap::new(), Vec::new());

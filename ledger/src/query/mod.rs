@@ -71,7 +71,9 @@ pub use accounts::{
     user_by_email,
 };
 pub use after_sale::{admission, admitted_days, refund_request, refund_requests_open};
-pub use answers::{AnswerCount, AnsweredSlot, TicketQuestions, answer_counts, answered_slots, answers_of};
+pub use answers::{
+    AnswerCount, AnsweredSlot, TicketQuestions, answer_counts, answered_slots, answered_slots_in, answers_of,
+};
 pub use any_shows::{ShowsWithWord, may_name_organiser, shows_of_seller_among, shows_with_word};
 pub use availability::{
     Availability, DuplicateSeat, add_on_limit, availability, availability_of_categories, duplicate_seats,

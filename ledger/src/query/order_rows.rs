@@ -70,11 +70,6 @@ impl<'a> OrderRows<'a> {
         LastShow(self.shows.first_key_value().map(|(id, show)| (*id, show.clone())))
     }
 
-    /// Returns whether one of its shows has questions.
-    pub fn has_questions(&self) -> bool {
-        self.shows.values().any(|show| !show.all_questions().is_empty())
-    }
-
     /// Returns the ticket of a line, if it [exists](Show::has_ticket).
     pub fn existing(&self, id: TicketId) -> Option<&Ticket> {
         let ticket = self.tickets.get(&id)?;
