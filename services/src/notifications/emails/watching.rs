@@ -15,6 +15,8 @@ pub(super) const TEMPLATES: &[Template] = &[PRICE_CHANGED, OFFER, LINE_CLOSED];
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     match received.kind() {
+        // Only loose tickets have watchers. A category's ticket changes its price with each lock at a discount.
+        (EventType::TicketUpdated, Body::Ticket(ticket)) if ticket.category_id.is_some() => Ok(()),
         // After any later change the price's version is lower than the ticket's.
         (EventType::TicketUpdated, Body::Ticket(ticket))
             if ticket.price_version == about.version && ticket.details_version != Some(about.version) =>

@@ -1,6 +1,7 @@
 //! Emails stay true and few: after several changes, after a restore, for free orders, and to unconfirmed addresses.
 
 use base64::Engine as _;
+use holdfast_ledger::id::{CategoryId, ShowId};
 
 use super::*;
 
@@ -20,6 +21,18 @@ async fn changes_that_follow_each_other_closely_are_one_email() {
     for prefix in ["corrected.", "price-changed."] {
         let texts = post.texts(prefix);
         assert!(texts.len() == 1 && texts[0].contains("Title 34"), "{:?}", post.names());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn watchers_are_looked_up_only_for_a_loose_ticket() {
+    for (category, emails) in [(None, 1), (Some(CategoryId(id(9))), 0)] {
+        let (timing, show) = (Default::default(), ShowId(id(8)));
+        let more = More::ShowTicket { starts_ms: None, timing, details_version: 0, refunded: false, show, category };
+        let (post, mut running) = started(&Routes::with_buyer("Floor")).await;
+        running.publish(&Event { more, ..price_changed("Floor", 4, 4) }).await;
+        running.has_handled_all().await;
+        assert_eq!(post.texts("price-changed.").len(), emails);
     }
 }
 
