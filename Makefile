@@ -46,12 +46,16 @@ SIM_ENV = env $(MADSIM) $(WRAPPED)
 SIM_TARGET := --locked --target-dir "$(CARGO_TARGET_DIR)/sim"
 SIM_TESTS := $(SIM_TARGET) -p holdfast-sim -p holdfast-raft --lib --tests
 MUTATION := --quiet --locked --manifest-path dev/mutation/Cargo.toml
-MUTATE = env $(WRAPPED) cargo run $(MUTATION) --
+MUTATE = env $(WRAPPED) cargo run --release $(MUTATION) --
 MUTANTS := $(CARGO_TARGET_DIR)/mutants
 IN_MUTANTS = cd "$(MUTANTS)/source" && CARGO_TARGET_DIR="$(MUTANTS)/target"
-MUTANT_TESTS = $(IN_MUTANTS) cargo test >"$(MUTANTS)/built.json" --no-run --lib --tests --locked \
-	--message-format json-render-diagnostics
-MUTANT_PROGRAMS = sed -n 's/.*"executable":\("[^"]*"\).*/\1/p' "$(MUTANTS)/built.json" | sort
+MUTANT_TESTS = export $(QUICK_ROCKSDB) CARGO_INCREMENTAL=0 && $(IN_MUTANTS) RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/dev/mutation/compile.sh" \
+	cargo test >"$(MUTANTS)/built.json" --no-run --all-targets --locked \
+	--message-format json-render-diagnostics -p holdfast-features -p holdfast-raft -p holdfast-events -p holdfast-services
+# Calls the command of dev/mutation that follows, with the directory and the program of each built test.
+WITH_MUTANT_TESTS = sed -n 's|.*"manifest_path":\("[^"]*\)/Cargo.toml".*"test":true},"features".*"executable":\("[^"]*"\).*|\1" \2|p' \
+	"$(MUTANTS)/built.json" | sort | xargs $(MUTATE)
+MUTANT_OPTIONS = "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/debug/sim" $(OPTIONS)
 # The long suites install the newest broker. Everything else starts the system's, whichever suites have run before.
 SYSTEM_TOOLS := $(or $(HOLDFAST_TOOLS),$(CARGO_TARGET_DIR)/tools/system)
 # `make -n` would start a step that names `$(MAKE)`.
@@ -76,7 +80,7 @@ unexport MAKEFLAGS
 unexport RUSTC_WORKSPACE_WRAPPER
 
 .PHONY: run build env check test-crate test test-long test-build sim sim-build walk models fmt clippy scripts fuzz soak drill upgrade-test
-.PHONY: dev mutants-safety binary smoke test-package bench-program
+.PHONY: dev mutants-build mutants-safety mutants-sample binary smoke test-package bench-program
 .PHONY: doc audit setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
 .PHONY: bench-features bench-payouts bench-drill bench-stadium bench-crowd bench-large
@@ -231,12 +235,21 @@ upgrade-test: tools-check
 	@$(LINK_TESTED)
 	HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(TESTED) $(IGNORED_TESTS) -E 'test(a_released_cluster)'
 
-# Removes each step of the safety arguments in dev/mutation/safety.txt, and requires that a seed or a test fails.
-mutants-safety: setup
+# Copies the code with a switch for each removal, and builds its simulator.
+mutants-build: setup
 	$(MUTATE) copy "$(MUTANTS)"
-	$(IN_MUTANTS) $(MADSIM) cargo build --profile sim --locked -p holdfast-sim
-	export $(QUICK_ROCKSDB) && $(MUTANT_TESTS) -p holdfast-features -p holdfast-raft -p holdfast-events -p holdfast-services
-	$(MUTANT_PROGRAMS) | xargs $(MUTATE) steps "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/sim" $(OPTIONS)
+	$(IN_MUTANTS) $(MADSIM) cargo build --config dev/mutation/build.toml --locked --target-dir ../target/sim -p holdfast-sim
+
+# Removes each step of the safety arguments in dev/mutation/safety.txt, and requires that a seed or a test fails.
+mutants-safety: mutants-build
+	$(MUTANT_TESTS)
+	$(WITH_MUTANT_TESTS) steps $(MUTANT_OPTIONS)
+
+# Draws SIZE removals at random by SEED, and prints how many the seeds, the walk and the tests notice.
+mutants-sample: mutants-build
+	$(MUTANT_TESTS) -p holdfast-ledger
+	$(WITH_MUTANT_TESTS) sample $(MUTANT_OPTIONS) --scenarios "$(MUTANTS)/source/sim/scenarios" \
+		--seed $(or $(SEED),1) --size $(or $(SIZE),200)
 
 # Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target directory.
 # The README's picture is the top of a show's page, reduced to 800 px.

@@ -16,10 +16,15 @@ const FILES: &str = "files.txt";
 
 /// The module that gets the switches, because all rewritten crates depend on it.
 const LEDGER: &str = "ledger/src/lib.rs";
-/// The modules that are rewritten, with all that they declare.
-const SIMULATED: [&str; 3] = ["raft/src/lib.rs", "services/src/payments/mod.rs", "events/relay/src/lib.rs"];
-/// Modules that stay as they are, because they belong to the tests: hooks and test doubles.
-const LEFT_OUT: [&str; 7] = [
+/// The modules that are rewritten, with all that they declare. The last is numbered first, and each comes before those
+/// that it depends on, so a new file changes the numbers only in crates that are compiled again anyway.
+const REWRITTEN: [&str; 4] = ["services/src/lib.rs", "events/relay/src/lib.rs", "raft/src/lib.rs", LEDGER];
+/// Modules that stay as they are: checks, hooks and test doubles, and the ledger's queries, which decide nothing.
+const LEFT_OUT: [&str; 11] = [
+    "ledger/src/invariants",
+    "ledger/src/next",
+    "ledger/src/planted",
+    "ledger/src/query",
     "raft/src/disk/simulated",
     "raft/src/engine/simulated",
     "raft/src/failpoint",
@@ -29,7 +34,7 @@ const LEFT_OUT: [&str; 7] = [
     "services/src/payments/sandbox",
 ];
 /// Each file has this many numbers for its sites. So a change in one file leaves the others' copies as they are.
-const FILE_SITES_MAX: u32 = 1_000;
+pub const FILE_SITES_MAX: u32 = 1_000;
 
 /// Copies the files of the clone at `root` to `dir/source`, and lists the sites in `dir`.
 pub fn copy(root: &Path, dir: &Path) -> Result<()> {
@@ -60,10 +65,10 @@ fn tracked(root: &Path) -> Result<String> {
     Ok(String::from_utf8(listed.stdout)?)
 }
 
-/// Rewrites the simulated modules among `files`, adds the switches, and returns the sites.
+/// Rewrites the listed modules among `files`, adds the switches, and returns the sites.
 fn rewrite_all(files: &mut BTreeMap<String, Vec<u8>>) -> Result<Vec<Site>> {
     let (mut sites, mut first) = (Vec::new(), 0);
-    let mut open: Vec<String> = SIMULATED.map(String::from).into();
+    let mut open: Vec<String> = REWRITTEN.map(String::from).into();
     while let Some(path) = open.pop() {
         let content = files.get_mut(&path).ok_or(format!("{path} is missing"))?;
         let rewritten = rewrite(&path, str::from_utf8(content)?, first)?;
@@ -82,7 +87,7 @@ fn rewrite_all(files: &mut BTreeMap<String, Vec<u8>>) -> Result<Vec<Site>> {
     }
     files.insert("ledger/src/switches.rs".into(), include_bytes!("switches.rs").into());
     files.entry(LEDGER.into()).or_default().extend(b"\nextern crate self as holdfast_ledger;\npub mod switches;\n");
-    for root in SIMULATED.iter().chain([&LEDGER]) {
+    for root in REWRITTEN {
         files.entry(root.to_string()).or_default().splice(..0, *b"#![allow(warnings)] ");
     }
     sites.sort_by(|one, other| (&one.file, one.line).cmp(&(&other.file, other.line)));
@@ -98,37 +103,28 @@ mod tests {
         let code = "fn f() { g(); }";
         let mut files = BTreeMap::from(
             [
-                (SIMULATED[0], "mod network; mod witness; #[cfg(test)] mod tests;"),
+                (REWRITTEN[2], "mod network; mod witness; #[cfg(test)] mod tests;"),
                 ("raft/src/network/mod.rs", "mod floors;"),
                 ("raft/src/network/floors.rs", code),
                 ("raft/src/witness.rs", code),
                 ("raft/src/tests.rs", code),
-                (SIMULATED[1], ""),
-                (SIMULATED[2], ""),
+                (REWRITTEN[1], ""),
+                (REWRITTEN[0], ""),
+                (LEDGER, ""),
             ]
             .map(|(path, text)| (path.to_string(), text.as_bytes().to_vec())),
         );
         let sites = rewrite_all(&mut files).expect("valid code");
         let found: Vec<_> = sites.iter().map(|site| (site.file.as_str(), site.number)).collect();
-        assert_eq!(found, [("raft/src/network/floors.rs", 4_000)]);
+        assert_eq!(found, [("raft/src/network/floors.rs", 3_000)]);
         assert_eq!(files["raft/src/witness.rs"], code.as_bytes());
-    }
-
-    #[test]
-    fn the_ledger_gets_the_switches_of_other_crates_and_no_mutation() {
-        let paths = SIMULATED.into_iter().chain([LEDGER]);
-        let mut files = paths.map(|path| (path.to_string(), b"fn f() { g(); }".to_vec())).collect();
-        let sites = rewrite_all(&mut files).expect("valid code");
-        let mut expected = SIMULATED;
-        expected.sort_unstable();
-        assert_eq!(sites.iter().map(|site| site.file.as_str()).collect::<Vec<_>>(), expected);
         assert!(files[LEDGER].ends_with(b"pub mod switches;\n"));
     }
 
     #[test]
     fn the_listed_modules_exist() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        for module in SIMULATED.iter().chain(&LEFT_OUT).chain([&LEDGER]).map(|module| root.join(module)) {
+        for module in REWRITTEN.iter().chain(&LEFT_OUT).map(|module| root.join(module)) {
             assert!(module.exists() || module.with_extension("rs").exists(), "{}", module.display());
         }
     }

@@ -7,16 +7,18 @@ use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use wait4::Wait4;
 
 use crate::cases::{self, Case};
 use crate::{Result, read, write};
 
 /// The CPU time of a case without a mutation, at most.
-const UNCHANGED_CPU_S_MAX: u64 = 600;
+const UNCHANGED_CPU_S_MAX: u64 = 60;
 /// A mutant may take this many times the CPU time of its case, and [`SPARE_CPU_S`] more.
 const SLOWDOWN_MAX: f64 = 5.0;
-const SPARE_CPU_S: u64 = 20;
+const SPARE_CPU_S: u64 = 10;
 /// A deadlock takes no CPU time. It is ended after this many times the limit, by the clock.
 const WAITING_FACTOR: u64 = 20;
 const MEMORY_KIB_MAX: u64 = 6 << 20;
@@ -34,7 +36,6 @@ pub struct Run {
     pub trace: String,
     /// The check that failed. `None` if the run passed.
     pub noticed_by: Option<String>,
-    /// For a test, the time by the clock.
     pub cpu_s: f64,
     /// The sites that the run reached. Empty for a mutant.
     pub reached: BTreeSet<u32>,
@@ -59,7 +60,8 @@ impl<'a> Runs<'a> {
     pub fn open(dir: &Path, cases: &'a [Case]) -> Result<Runs<'a>> {
         let (path, keys) = (dir.join("runs.tsv"), cases::keys(cases)?);
         let mut known: BTreeMap<Key, Run> = read(&path).unwrap_or_default().lines().filter_map(from_line).collect();
-        known.retain(|(_, key), _| keys.contains(key));
+        let current: BTreeSet<&u64> = keys.iter().collect();
+        known.retain(|(_, key), _| current.contains(key));
         write(&path, known.iter().map(|(key, run)| to_line(*key, run)).collect::<String>().as_bytes())?;
         let log = File::options().append(true).open(&path).map_err(|error| format!("{}: {error}", path.display()))?;
         Ok(Runs { cases, keys, dir: dir.into(), log, known })
@@ -79,72 +81,77 @@ impl<'a> Runs<'a> {
         if let Some(run) = self.known.get(&(mutation, self.keys[case])) {
             return Ok(Run { case, ..run.clone() });
         }
+        let mut run = self.start(mutation, case, cpu_s_max)?;
+        // Some tests use threads and the real clock. One that has failed by chance must not count.
+        if mutation.is_some() && !self.cases[case].is_simulated && run.noticed_by.is_some() {
+            let again = self.start(mutation, case, cpu_s_max)?;
+            run = Run { cpu_s: run.cpu_s + again.cpu_s, ..again };
+        }
+        (&self.log).write_all(to_line((mutation, self.keys[case]), &run).as_bytes())?;
+        Ok(run)
+    }
+
+    fn start(&self, mutation: Option<u32>, case: usize, cpu_s_max: u64) -> Result<Run> {
         let name = format!("run-{}-{case}", mutation.map_or("unchanged".into(), |number| number.to_string()));
         let [output, reached] = ["output", "reached"].map(|kind| self.dir.join(&name).with_extension(kind));
-        let limits = format!("ulimit -c 0; ulimit -S -t {cpu_s_max}; ulimit -d {MEMORY_KIB_MAX}; exec env \"$@\"");
+        let limits = format!("ulimit -c 0; ulimit -S -t {cpu_s_max}; ulimit -d {MEMORY_KIB_MAX}; exec \"$@\"");
+        let Case { is_simulated, program, arguments, variables, dir, .. } = &self.cases[case];
         let mut command = Command::new("sh");
-        command.args(["-c", &limits, "sh"]).args(self.cases[case].command()).current_dir(self.dir.join("source"));
-        // Property tests have the cases of `make test`, and leave no failure behind for the next run.
+        command.args(["-c", &limits, "sh"]).arg(program).args(arguments).envs(variables.clone()).current_dir(dir);
+        // Property tests have the cases of `make test`. No failure is shrunk, or left behind for the next run.
         command
             .env("PROPTEST_RNG_SEED", "1")
             .env("PROPTEST_MAX_SHRINK_ITERS", "0")
-            .env("PROPTEST_DISABLE_FAILURE_PERSISTENCE", "1");
-        // A test may reach no site.
+            .env("PROPTEST_DISABLE_FAILURE_PERSISTENCE", "1")
+            .env("WALK_UNSHRUNK", "1")
+            .env_remove("UPDATE_GOLDENFILES");
         File::create(&reached)?;
         command.stdout(File::create(&output)?).stderr(Stdio::null());
         match mutation {
             Some(number) => command.env("HOLDFAST_MUTATION", number.to_string()).env_remove("HOLDFAST_REACHED"),
             None => command.env("HOLDFAST_REACHED", &reached).env_remove("HOLDFAST_MUTATION"),
         };
-        let began = Instant::now();
-        let status = wait(command, cpu_s_max * WAITING_FACTOR)?;
-        let mut run = match status {
-            Some(status) if status.success() && !self.cases[case].is_seed() => {
-                Run { case, cpu_s: began.elapsed().as_secs_f64(), ..Run::default() }
-            }
-            _ => outcome(case, status, &read(&output)?).map_err(|error| format!("{name}: {error}"))?,
-        };
-        fs::remove_file(&output)?;
-        run.reached = read(&reached)?.lines().map(str::parse).collect::<std::result::Result<_, _>>()?;
-        fs::remove_file(&reached)?;
-        (&self.log).write_all(to_line((mutation, self.keys[case]), &run).as_bytes())?;
-        Ok(run)
+        let (status, cpu_s) = wait(command, cpu_s_max * WAITING_FACTOR)?;
+        let printed = if *is_simulated { Some(read(&output)?) } else { None };
+        let run = outcome(status, printed.as_deref()).map_err(|error| format!("{name}: {error}"))?;
+        let sites = read(&reached)?.lines().map(str::parse).collect::<std::result::Result<_, _>>()?;
+        [output, reached].iter().try_for_each(fs::remove_file)?;
+        Ok(Run { case, cpu_s, reached: sites, ..run })
     }
 }
 
-/// Runs a command to its end. Kills it and returns `None` if it takes longer than `seconds`.
-fn wait(mut command: Command, seconds: u64) -> Result<Option<ExitStatus>> {
+/// Runs a command, and returns its status and its CPU seconds. Kills it after `seconds`, and then returns no status.
+fn wait(mut command: Command, seconds: u64) -> Result<(Option<ExitStatus>, f64)> {
+    let cpu_s = |used: wait4::ResUse| (used.rusage.utime + used.rusage.stime).as_secs_f64();
     let mut child = command.spawn()?;
     for _ in 0..seconds * POLLS_PER_S {
-        if let Some(status) = child.try_wait()? {
-            return Ok(Some(status));
+        if let Some(used) = child.try_wait4()? {
+            return Ok((Some(used.status), cpu_s(used)));
         }
         sleep(Duration::from_millis(1_000 / POLLS_PER_S));
     }
     child.kill()?;
-    child.wait()?;
-    Ok(None)
+    Ok((None, cpu_s(child.wait4()?)))
 }
 
-/// Reads the output of `sim run`. A process that somebody else has ended is an error, and never counts as caught.
-fn outcome(case: usize, status: Option<ExitStatus>, output: &str) -> Result<Run> {
-    let unfinished = |how: &str| Ok(Run { case, noticed_by: Some(how.into()), ..Run::default() });
+/// Reads a status, and the simulator's output. A process that somebody else has ended is an error, and notices nothing.
+fn outcome(status: Option<ExitStatus>, output: Option<&str>) -> Result<Run> {
+    let unfinished = |how: &str| Ok(Run { noticed_by: Some(how.into()), ..Run::default() });
     let Some(status) = status else { return unfinished("timeout") };
-    match (status.code(), status.signal()) {
-        (Some(0 | 10..=12), _) => {}
-        (Some(101), _) | (_, Some(SIGABRT)) => return unfinished("crash"),
-        (_, Some(SIGXCPU)) => return unfinished("timeout"),
+    let output = match (status.code(), status.signal(), output) {
+        (Some(0), _, None) => return Ok(Run::default()),
+        (Some(0 | 10..=12), _, Some(output)) => output,
+        (Some(101), ..) | (_, Some(SIGABRT), _) => return unfinished("crash"),
+        (_, Some(SIGXCPU), _) => return unfinished("timeout"),
         _ => return Err(format!("the program ended with {status}").into()),
-    }
+    };
     let field = |name: &str| {
         output.lines().find_map(|line| line.strip_prefix(name)).ok_or(format!("the simulator printed no `{name}`"))
     };
     Ok(Run {
-        case,
         trace: field("trace-hash: ")?.into(),
         noticed_by: if status.success() { None } else { Some(field("noticed by: ")?.into()) },
-        cpu_s: field("cpu: ")?.trim_end_matches(" s").parse()?,
-        reached: BTreeSet::new(),
+        ..Run::default()
     })
 }
 
@@ -177,12 +184,12 @@ mod tests {
     fn noticed_by(script: &str, output: &str) -> Result<Option<String>> {
         let mut command = Command::new("sh");
         command.args(["-c", &format!("ulimit -c 0; {script}")]);
-        Ok(outcome(1, wait(command, 60)?, output)?.noticed_by)
+        Ok(outcome(wait(command, 60)?.0, Some(output))?.noticed_by)
     }
 
     #[test]
     fn a_failed_check_an_abort_and_a_timeout_count_as_caught() {
-        let output = "trace-hash: 00ff (3 events)\ncpu: 1.5 s\nnoticed by: box office\n";
+        let output = "trace-hash: 00ff (3 events)\nnoticed by: box office\n";
         for (script, by) in [("exit 12", "box office"), ("kill -ABRT $$", "crash"), ("kill -XCPU $$", "timeout")] {
             assert_eq!(noticed_by(script, output).expect("a result").as_deref(), Some(by));
         }

@@ -43,7 +43,9 @@ mod tests {
     fn the_listed_steps_are_in_the_code() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let sites_of = |file| rewrite(file, &read(&root.join(file)).expect("a source"), 0).expect("valid code").sites;
-        let sites: Vec<Site> = STEPS.lines().filter(|line| line.ends_with(".rs")).flat_map(sites_of).collect();
-        find(STEPS, &sites).expect("dev/mutation/safety.txt follows the code");
+        for (name, list) in [("safety.txt", STEPS), ("equivalent.txt", crate::sample::EQUIVALENT)] {
+            let sites: Vec<Site> = list.lines().filter(|line| line.ends_with(".rs")).flat_map(sites_of).collect();
+            find(list, &sites).unwrap_or_else(|error| panic!("dev/mutation/{name} must follow the code: {error}"));
+        }
     }
 }

@@ -14,8 +14,10 @@ const SITES_MAX: usize = 1 << 21;
 static REACHED: [AtomicBool; SITES_MAX] = [const { AtomicBool::new(false) }; SITES_MAX];
 static CHOSEN: LazyLock<Option<u32>> =
     LazyLock::new(|| Some(std::env::var("HOLDFAST_MUTATION").ok()?.parse().expect("HOLDFAST_MUTATION is a number")));
-static RECORD: LazyLock<Option<File>> =
-    LazyLock::new(|| Some(File::create(std::env::var_os("HOLDFAST_REACHED")?).expect("HOLDFAST_REACHED is writable")));
+static RECORD: LazyLock<Option<File>> = LazyLock::new(|| {
+    let path = std::env::var_os("HOLDFAST_REACHED")?;
+    Some(File::options().create(true).append(true).open(path).expect("HOLDFAST_REACHED is writable"))
+});
 
 /// Notes that a site is reached.
 fn reach(site: u32) {

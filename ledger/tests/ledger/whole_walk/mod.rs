@@ -112,7 +112,10 @@ fn walk_seeds(seeds: Range<u64>) -> (Tally, Vec<u64>) {
         let Err(failure) = Walk::new(&plan, &mut tally).run(&plan.moves) else { continue };
         if kinds.insert(failure.kind()) {
             eprintln!("Seed {seed} fails. `make walk FIRST={seed} SEEDS=1` repeats it.");
-            eprintln!("{}\n", failure.shrunk(&plan));
+            // `make mutants-sample` only asks whether a seed fails.
+            if std::env::var_os("WALK_UNSHRUNK").is_none() {
+                eprintln!("{}\n", failure.shrunk(&plan));
+            }
             failed.push(seed);
         }
     }
