@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use crate::clients::client::Client;
 use crate::clients::{
-    after_sale, errands, listings, parties, private_sellers, racers, room, shows, staff, venue, workload,
+    after_sale, listings, parties, private_sellers, racers, room, rule_breakers, shows, staff, venue, workload,
 };
 use crate::schedule::{Load, Schedule};
 use crate::setup::{become_operator, open};
@@ -35,6 +35,7 @@ impl Workload for Cast {
     fn run(&self, client: Client, position: u32) -> BoxFuture<'_, ()> {
         let (work, tickets) = (self.schedule.workload.clone(), self.tickets.get().cloned().unwrap_or_default());
         match position.checked_sub(1) {
+            _ if work.walk.is_some() => Box::pin(async {}),
             None => Box::pin(workload::sell(client, work, tickets)),
             Some(at) => Box::pin(play(roles(&work)[at as usize], client, self.schedule.clone(), tickets)),
         }
@@ -75,8 +76,6 @@ enum Role {
     /// Joins waiting lists.
     Party,
     PrivateSeller,
-    /// Follows scripts.
-    Runner,
 }
 
 /// Returns the roles of the clients from number 1 on.
@@ -105,7 +104,6 @@ fn roles(work: &Load) -> Vec<Role> {
         (Role::RuleBreaker, pressing.rule_breakers),
         (Role::Party, pressing.parties),
         (Role::PrivateSeller, pressing.private_sellers),
-        (Role::Runner, work.errands.as_ref().map_or(0, |errands| errands.runners)),
     ];
     counts.into_iter().flat_map(|(role, count)| repeat_n(role, count as usize)).collect()
 }
@@ -147,9 +145,8 @@ async fn play(role: Role, mut client: Client, schedule: Schedule, tickets: Vec<S
         Role::Clerk => venue::serve(client, box_office, email).await,
         Role::Patron => venue::attend(client, work, email).await,
         Role::Racer => racers::race(client, pressing.pause_ms, email).await,
-        Role::RuleBreaker => errands::break_rules(client, pressing).await,
+        Role::RuleBreaker => rule_breakers::break_rules(client, pressing).await,
         Role::PrivateSeller => private_sellers::sell(client, pressing.pause_ms).await,
-        Role::Runner => errands::follow(client, work.errands.expect("only errands have runners")).await,
         Role::Party => parties::compete(client, pressing.pause_ms).await,
     }
 }
@@ -160,7 +157,7 @@ async fn sign_in(role: Role, client: &mut Client, email: &str) -> bool {
         Role::Operator | Role::Door | Role::Gate | Role::Refunder | Role::Canceller | Role::PrivateSeller => {
             become_operator(client, email).await
         }
-        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker | Role::Runner => true,
+        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker => true,
         _ => workload::sign_up(client, email).await,
     }
 }

@@ -34,6 +34,8 @@ pub mod collect;
 #[cfg(madsim)]
 pub mod finding;
 #[cfg(madsim)]
+mod generator;
+#[cfg(madsim)]
 pub mod panics;
 #[cfg(madsim)]
 pub mod random;

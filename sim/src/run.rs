@@ -17,11 +17,11 @@ use madsim::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
 use crate::cast::Cast;
-use crate::checks::errands::Scripts;
 use crate::checks::evidence::Evidence;
 use crate::checks::room_evidence::RoomEvidence;
 use crate::checks::{self, lineages, linearizability};
 use crate::clients::client::{Client, Clients};
+use crate::clients::walkers::Walkers;
 use crate::collect;
 use crate::finding::{Class, Finding};
 use crate::report::{Progress, Report, report};
@@ -67,12 +67,15 @@ fn run_apart(schedule: &Schedule, mut workloads: Workloads, keeps_lines: bool) -
     spawned.expect("the machine has a thread to spare").join().expect("panics are caught inside")
 }
 
-fn run_here(schedule: &Schedule, workloads: Workloads, keeps_lines: bool) -> (Report, Weak<Environment>) {
+fn run_here(schedule: &Schedule, mut workloads: Workloads, keeps_lines: bool) -> (Report, Weak<Environment>) {
     planted::plant(schedule.planted.map(|planted| planted.0));
     let began = Instant::now();
     let progress = Arc::new(Progress::default());
     let trace = Arc::new(Trace::new(keeps_lines));
     let env = Arc::new(environment(schedule, trace.clone()));
+    if let Some(walk) = schedule.workload.walk.clone() {
+        workloads.insert(1, Arc::new(Walkers::new(walk, env.clone())));
+    }
     let clients = Arc::new(Clients {
         seed: schedule.seed,
         members: env.members.clone(),
@@ -207,7 +210,7 @@ async fn work(
     progress: &Progress,
 ) {
     let began = elapsed();
-    if let Some(pause_ms) = schedule.workload.trading.as_ref().map(|it| it.mishap_ms).filter(|pause_ms| *pause_ms > 0) {
+    if let Some(pause_ms) = schedule.workload.mishap_ms() {
         let (bank, clients) = (world.env.bank.clone(), world.clients.clone());
         let rng = crate::random::stream(schedule.seed, "mishaps");
         working.push(madsim::task::spawn(
@@ -289,8 +292,8 @@ async fn evidence(world: &World, schedule: &Schedule, has_recovered: bool) -> Ev
     let (policy, collected) = (configuration(schedule).policy, collect::collect(world).await);
     Evidence {
         rooms: RoomEvidence { clock_error_ms: schedule.clock_error_ms(), ..world.clients.rooms.lock().clone() },
-        scripts: Scripts::of(schedule),
-        errands: world.clients.errands.lock().clone(),
+        exchanges: world.clients.exchanges.lock().clone(),
+        decisions: world.clients.decisions.lock().clone(),
         clock_lag_max_ms: schedule.clock_lag_max_ms().filter(|_| !world.env.observed.lock().clocks_off),
         order_tickets_max: Some(policy.tickets_per_order_max),
         user_locks_max: Some(policy.locks_per_user_max),

@@ -7,10 +7,10 @@ use holdfast_events::broker::Message;
 use holdfast_ledger::entities::{ChargeAccount, Journal};
 use serde_json::Value;
 
-use super::errands::{Exchange, Scripts};
 use super::inside::evidence::InsideEvidence;
 use super::lineages::{self, EndedLineage, lineage_of_event};
 use super::linearizability::Survey;
+use super::responses::Exchange;
 use super::room_evidence::RoomEvidence;
 use crate::clients::export;
 use crate::clients::history::{Call, CallResult};
@@ -95,8 +95,10 @@ pub struct Evidence {
     pub rooms: RoomEvidence,
     pub venue: VenueEvidence,
     pub inside: InsideEvidence,
-    pub errands: Vec<Exchange>,
-    pub scripts: Scripts,
+    /// The responses to rule breakers.
+    pub exchanges: Vec<Exchange>,
+    /// The commands of walkers, each with its response.
+    pub decisions: Vec<(holdfast_ledger::command::Submitted, holdfast_raft::node::CommandResponse)>,
     /// The codes that the ledger called valid during the run.
     pub probes: Vec<Probe>,
     /// The events of the run, and the results of programs that follow them.
@@ -116,6 +118,10 @@ pub struct Evidence {
 }
 
 impl Evidence {
+    pub fn has_walkers(&self) -> bool {
+        !self.decisions.is_empty()
+    }
+
     /// Returns the completed calls, with their responses.
     pub fn answered(&self) -> impl Iterator<Item = (&Call, &CallResult)> {
         self.calls.iter().filter_map(|call| Some((call, call.answer.as_ref()?)))

@@ -10,7 +10,6 @@
 mod after_sale;
 mod answers;
 mod charges;
-pub mod errands;
 mod events;
 pub mod evidence;
 pub mod inside;
@@ -22,6 +21,7 @@ mod locks;
 pub mod payout_evidence;
 mod payouts;
 mod policy;
+pub mod responses;
 mod room;
 pub mod room_evidence;
 mod sales;
@@ -34,7 +34,6 @@ mod venue;
 
 use std::collections::BTreeMap;
 
-use errands::Scripts;
 use evidence::{End, Evidence};
 
 use crate::clients::request::Request;
@@ -51,7 +50,7 @@ pub struct Check {
     pub world: Option<WorldKind>,
     /// Returns whether a run gives it something to judge.
     pub applies: fn(&Evidence) -> bool,
-    /// Whether it has a model of every request that changes its subject. It then leaves out the runs with scripts.
+    /// Whether it has a model of every request that changes its subject. It then leaves out the runs with walkers.
     pub has_model: bool,
 }
 
@@ -162,9 +161,9 @@ pub const CHECKS: &[Check] = &[
     safety("lines", inside::lines, CLUSTER, |it| it.has("line:offered")),
     safety("waiting lists", inside::waiting_lists, SHOP, |it| it.has("join-waiting-list")),
     safety("replacements", inside::replacements, FEATURE, inside::has_rejected_replacement),
-    safety("scripts", errands::scripts, FEATURE, |it| it.scripts == Scripts::Undisturbed),
-    safety("server errors", errands::server_errors, SHOP, |it| !it.errands.is_empty()),
-    safety("rules", errands::rules, SHOP, |it| it.errands.iter().any(|exchange| exchange.is_forbidden)),
+    safety("decisions", responses::decisions, FEATURE, Evidence::has_walkers),
+    safety("server errors", responses::server_errors, SHOP, |it| !it.exchanges.is_empty()),
+    safety("rules", responses::rules, SHOP, |it| it.exchanges.iter().any(|exchange| exchange.is_forbidden)),
 ];
 
 fn has_journals_at_rest(evidence: &Evidence) -> bool {
@@ -172,7 +171,7 @@ fn has_journals_at_rest(evidence: &Evidence) -> bool {
 }
 
 fn checks_of(evidence: &Evidence) -> impl Iterator<Item = &'static Check> {
-    CHECKS.iter().filter(|check| !check.has_model || evidence.scripts == Scripts::None)
+    CHECKS.iter().filter(|check| !check.has_model || !evidence.has_walkers())
 }
 
 /// Returns the checks that have something to judge.

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::errands::Scripts;
 use super::evidence::Evidence;
 use super::lineages;
 use super::trading::Model;
@@ -73,9 +72,9 @@ pub fn sold_once(evidence: &Evidence) -> Vec<String> {
             wrong.push(format!("ticket {ticket} is in complete order {}, but is sold to {sold_to:?}", orders[0]));
         }
     }
-    // The model takes a withdrawn refund for one that has returned its ticket. Only scripts withdraw one.
+    // The model takes a withdrawn refund for one that has returned its ticket. Only walkers withdraw one.
     let is_complete = |order: &String| evidence.orders.get(order).is_some_and(|end| end.complete);
-    let is_excused = |order: &String| evidence.scripts != Scripts::None && is_complete(order);
+    let is_excused = |order: &String| evidence.has_walkers() && is_complete(order);
     let sold = evidence.tickets.iter().filter(|(_, end)| end.sold_to.as_ref().is_some_and(|order| !is_excused(order)));
     for (ticket, end) in sold.filter(|(id, _)| !buyers.contains_key(id.as_str())) {
         wrong.push(format!("ticket {ticket} is sold to {:?}, which is not complete", end.sold_to));

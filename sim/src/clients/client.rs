@@ -1,12 +1,13 @@
 //! A client: sends a request to one node after the other until it has a response, under one idempotency key.
 
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use holdfast_ledger::command::Submitted;
-use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::id::UserId;
+use holdfast_raft::node::CommandResponse;
 use madsim::net::Endpoint;
 use parking_lot::{Mutex, MutexGuard};
 use rand::RngExt;
@@ -20,7 +21,7 @@ use super::office::Office;
 use super::request::{Request, RoomRequest};
 use super::trade::Trade;
 use super::wire::read;
-use crate::checks::errands::Exchange;
+use crate::checks::responses::Exchange;
 use crate::checks::room_evidence::RoomEvidence;
 use crate::random::stream;
 use crate::trace::Trace;
@@ -60,10 +61,12 @@ pub struct Clients {
     pub on_sale: Mutex<Option<OnSale>>,
     pub market: Mutex<Market>,
     pub rooms: Mutex<RoomEvidence>,
-    /// The responses to errands.
-    pub errands: Mutex<Vec<Exchange>>,
-    /// The accounts that errands have created.
-    pub errand_users: Mutex<Vec<String>>,
+    /// The responses to rule breakers.
+    pub exchanges: Mutex<Vec<Exchange>>,
+    /// The commands of walkers, each with its response.
+    pub decisions: Mutex<Vec<(Submitted, CommandResponse)>>,
+    /// The account that has listed the tickets of old data.
+    pub old_seller: OnceLock<UserId>,
     pub keyless_percent: Option<u32>,
     /// Whether the clients have begun their work, and whether they have to finish it.
     pub begun: AtomicBool,
@@ -294,15 +297,15 @@ impl Client {
     }
 
     /// Proposes a command at one node, once. Returns the ledger's decision.
-    pub(super) async fn propose(&mut self, submitted: Submitted) -> Option<Result<Reply, Refusal>> {
+    pub(super) async fn propose(&mut self, submitted: &Submitted) -> Option<CommandResponse> {
         self.shared.trace.note(format_args!("c{} proposes {:?}", self.number, submitted.command));
-        let proposed = self.endpoint.call_timeout(http_addr(self.node), Propose(submitted), PAYMENT_WAIT).await;
+        let proposed = self.endpoint.call_timeout(http_addr(self.node), Propose(submitted.clone()), PAYMENT_WAIT).await;
         let Ok(Ok(response)) = proposed else {
             self.change_node();
             return None;
         };
         self.shared.trace.note(format_args!("c{} gets {:?}", self.number, response.outcome.settled));
-        Some(response.outcome.settled)
+        Some(response)
     }
 
     async fn attempt(&mut self, call: &HttpCall, wait: Duration) -> Option<HttpResponse> {

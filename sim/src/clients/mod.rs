@@ -2,7 +2,6 @@
 
 pub mod after_sale;
 pub mod client;
-pub mod errands;
 pub mod export;
 pub mod history;
 mod holders;
@@ -15,11 +14,13 @@ pub mod private_sellers;
 pub mod racers;
 pub mod request;
 pub mod room;
+pub mod rule_breakers;
 mod setup;
 pub mod shows;
 pub mod staff;
 pub mod trade;
 pub mod venue;
+pub mod walkers;
 pub mod wire;
 pub mod workload;
 

@@ -293,11 +293,8 @@ async fn pay(buyer: &mut Client, order: &str, declined: bool) -> Option<CallResu
     buyer.call(request).await.map(|(answer, _)| answer)
 }
 
-/// Returns the id and the price of a listed ticket. An errand's ticket is left to its script.
+/// Returns the id and the price of a listed ticket.
 pub(super) fn offer(ticket: &Value) -> Option<(String, u64)> {
-    if ticket["title"].as_str().is_some_and(|title| title.starts_with("Errand")) {
-        return None;
-    }
     Some((ticket["id"].as_str()?.to_string(), minor(&ticket["price"])?))
 }
 

@@ -14,6 +14,7 @@ use holdfast_raft::node::Node;
 
 use self::ledger::{read_books, read_ledger};
 pub use self::progress::{is_settled, unacknowledged, work_in_progress};
+use self::queries::all_users;
 use crate::checks::evidence::{End, EventEvidence, Evidence, HeardEvent, Row, Subject};
 use crate::clients::history::Call;
 use crate::clients::request::Request;
@@ -69,7 +70,8 @@ pub async fn collect(world: &World) -> Evidence {
             let earlier = (0..evidence.events.lineage).flat_map(|lineage| world.env.broker.messages(lineage));
             evidence.events.earlier = earlier.map(|kept| HeardEvent::of(&kept.message).id).collect();
             read_books(state, &mut evidence)?;
-            read_ledger(state, &users, &mut evidence)
+            let has_walkers = !world.clients.decisions.lock().is_empty();
+            read_ledger(state, &if has_walkers { all_users(state)? } else { users }, &mut evidence)
         });
         assert!(read.is_some(), "a state that was read a moment ago can be read");
     }
@@ -100,7 +102,7 @@ fn users(world: &World) -> Vec<UserId> {
     let accounts = calls.iter().filter(|call| call.request.opens_session());
     let mut users: Vec<UserId> =
         accounts.filter_map(|call| call.answer.as_ref()?.id.as_deref()?.parse().ok()).collect();
-    users.extend(world.clients.errand_users.lock().iter().filter_map(|id| id.parse::<UserId>().ok()));
+    users.extend(world.clients.old_seller.get());
     users.sort_unstable();
     users.dedup();
     users

@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 
 use holdfast_ledger::State;
 use holdfast_ledger::entities::{Payment, PaymentStatus};
+use holdfast_ledger::id::{Id, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page};
-use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::storage::store::{Order, Read, StoreError};
+use holdfast_ledger::storage::tables::Table;
 use holdfast_raft::state::StateStore;
 
 /// Returns the orders that wait for a bank transfer, and still have time. Their locks last longer than any run.
@@ -30,6 +32,11 @@ pub(super) fn captured_payment(
         }
     }
     Ok(None)
+}
+
+pub(super) fn all_users(state: &State<StateStore>) -> Result<Vec<UserId>, StoreError> {
+    let rows = state.store().range(Table::Users, &[], None, Order::Ascending, usize::MAX)?;
+    Ok(rows.iter().map(|(key, _)| UserId(Id::from_bytes(*key.last_chunk().expect("an id")))).collect())
 }
 
 /// Returns all rows of a list, from all its pages.

@@ -7,8 +7,8 @@ use holdfast_ledger::version::{FIRST, SERVED_MIN, Versions};
 use holdfast_raft::failpoint::Point;
 
 use super::{
-    BoxOffice, CALLERS_MAX, COPIES, DURATION_MS_MAX, Errands, FAULTS_MAX, FaultKind, Invalid, LOSING_NODES_MIN,
-    NODES_MAX, Pressing, Program, STEPS, Schedule, ScheduledFault, Scope, Shows, Target, Trading,
+    BoxOffice, CALLERS_MAX, COPIES, DURATION_MS_MAX, FAULTS_MAX, FaultKind, Invalid, LOSING_NODES_MIN, NODES_MAX,
+    Pressing, Program, STEPS, Schedule, ScheduledFault, Scope, Shows, Target, Trading, Walk,
 };
 
 /// The longest time of a message or a sync, in microseconds.
@@ -47,9 +47,12 @@ impl Schedule {
         expect(percents <= 100, "workload: cancelled_percent and abandoned_percent: together at most 100".into());
         let has_payments = self.cluster.services.as_ref().is_none_or(|all| all.contains(&Program::Payments));
         expect(
-            has_payments || !work.pays() && work.errands.is_none(),
-            "cluster.services: payments, unless no buyer pays and there are no errands".into(),
+            has_payments || !work.pays() && work.walk.is_none(),
+            "cluster.services: payments, unless no buyer pays and there are no walkers".into(),
         );
+        let has_table = work.shows.is_some() || work.trading.is_some() || work.box_office.is_some();
+        let is_alone = !has_table && work.pressing.is_none();
+        expect(work.walk.is_none() || is_alone, "workload.walk: no other table below workload".into());
         expect(work.bulk <= work.tickets, "workload.bulk: at most as many as tickets".into());
         expect(work.waiting_percent <= 100, "workload.waiting_percent: at most 100".into());
         expect(work.together_percent <= 100, "workload.together_percent: at most 100".into());
@@ -98,7 +101,7 @@ impl Schedule {
         wrong.extend(work.trading.iter().flat_map(Trading::problems));
         wrong.extend(work.box_office.iter().flat_map(BoxOffice::problems));
         wrong.extend(work.pressing.iter().flat_map(Pressing::problems));
-        wrong.extend(work.errands.iter().flat_map(Errands::problems));
+        wrong.extend(work.walk.iter().flat_map(Walk::problems));
         let mut ids = BTreeSet::new();
         for fault in &self.faults {
             self.check_fault(fault, &mut wrong);

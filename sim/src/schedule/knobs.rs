@@ -28,8 +28,6 @@ pub struct Configuration {
 
 struct Knob {
     name: &'static str,
-    /// The settings that it belongs to.
-    owner: &'static str,
     /// The values that seeds draw, and that a file may have.
     values: RangeInclusive<u64>,
     set: fn(&mut Configuration, u64),
@@ -39,7 +37,6 @@ macro_rules! knobs {
     ($($($owner:ident).+: $name:ident in $values:expr,)+) => {
         const KNOBS: &[Knob] = &[$(Knob {
             name: stringify!($name),
-            owner: stringify!($($owner).+),
             values: $values,
             set: |configuration, value| configuration.$($owner).+.$name = value as _,
         }),+];
@@ -78,10 +75,6 @@ knobs! {
     policy: audit_rows_max in 1..=16,
 }
 
-fn policy_knobs() -> impl Iterator<Item = &'static str> {
-    KNOBS.iter().filter(|knob| knob.owner == "policy").map(|knob| knob.name)
-}
-
 impl Knobs {
     /// Sets each knob with this probability.
     pub(super) fn draw(rng: &mut SmallRng, probability: f64) -> Knobs {
@@ -89,16 +82,6 @@ impl Knobs {
             rng.random_bool(probability).then(|| (knob.name.to_string(), magnitude(rng, knob.values.clone())))
         };
         Knobs(KNOBS.iter().filter_map(draw).collect())
-    }
-
-    /// Returns whether a rule of the ledger is changed.
-    pub fn change_policy(&self) -> bool {
-        policy_knobs().any(|name| self.0.contains_key(name))
-    }
-
-    /// Removes the changes of the ledger's rules.
-    pub(super) fn keep_policy(&mut self) {
-        policy_knobs().for_each(|name| _ = self.0.remove(name));
     }
 
     pub fn is_empty(&self) -> bool {

@@ -8,7 +8,6 @@
 
 mod box_office;
 mod check;
-mod errands;
 pub mod families;
 mod fault;
 pub mod from_seed;
@@ -19,6 +18,7 @@ mod pressing;
 mod set;
 mod shows;
 mod trading;
+mod walk;
 
 use std::fmt;
 use std::time::Duration;
@@ -29,12 +29,12 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 pub use box_office::BoxOffice;
-pub use errands::Errands;
 pub use fault::{COPIES, Corruption, FaultKind, Part, Program, STEPS, ScheduledFault, Scope, Target};
 pub use knobs::{Configuration, Knobs};
 pub use pressing::Pressing;
 pub use shows::{Room, Shows};
 pub use trading::Trading;
+pub use walk::Walk;
 
 /// The version of the file's format. A file with another one is rejected.
 pub const VERSION: u32 = 1;
@@ -177,15 +177,21 @@ pub struct Load {
     /// Clients that work without pauses, and break the rules.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pressing: Option<Pressing>,
-    /// Clients that follow scripts.
+    /// Clients that draw from the ledger's walk, in place of all others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub errands: Option<Errands>,
+    pub walk: Option<Walk>,
 }
 
 impl Load {
     /// Returns whether buyers pay for some of their locks.
     pub fn pays(&self) -> bool {
         self.cancelled_percent.saturating_add(self.abandoned_percent) < 100
+    }
+
+    /// Returns the mean time between two mishaps at the provider, in milliseconds, if there are any.
+    pub fn mishap_ms(&self) -> Option<u64> {
+        let of_trading = self.trading.as_ref().map(|trading| trading.mishap_ms);
+        self.walk.as_ref().map(|walk| walk.mishap_ms).or(of_trading).filter(|pause_ms| *pause_ms > 0)
     }
 
     /// Returns the longest time of a lock. Its buyer can extend it once.

@@ -42,7 +42,7 @@ impl World {
         }
         let listed = outside().spawn(list_tickets()).await.ok().flatten();
         let (seller, last) = listed.ok_or("the old build does not take the tickets")?;
-        self.clients.errand_users.lock().push(seller.to_string());
+        self.clients.old_seller.get_or_init(|| seller);
 
         let numbers = self.env.members.all();
         numbers.iter().for_each(|number| self.crash(*number, OPERATORS_HOLD, false));

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::BytesMut;
-use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
+use holdfast_ledger::command::{Batch, Command, Submitted};
 use holdfast_ledger::entities::CancelReason;
 use holdfast_ledger::event::{Event, EventBody, EventType};
 use holdfast_ledger::id::{CategoryId, OrderId, UserId};
@@ -85,7 +85,7 @@ impl Witnessed {
 
     pub(super) fn propose(&mut self, request: RequestNumber, payload: &Payload) {
         for (hash, submitted) in commands_of(payload) {
-            let is_keyed = submitted.idempotency.is_some() && matches!(submitted.actor, Actor::User(_));
+            let is_keyed = submitted.idempotency.is_some() && submitted.actor.signed_in().is_some();
             self.evidence.proposals.push(ProposalStep::Proposed { hash, kind: kind_of(&submitted.command), is_keyed });
             self.proposals.entry(request).or_default().push(hash);
         }

@@ -3,7 +3,6 @@
 #![cfg(madsim)]
 
 mod command;
-mod errands;
 #[allow(dead_code, reason = "its `main` runs only as a program")]
 #[path = "../../examples/lost_update.rs"]
 mod example;

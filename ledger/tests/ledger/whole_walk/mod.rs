@@ -3,6 +3,8 @@
 //! A seed switches on a few topics of [`steps`], and plays them on very few people, shows and seats, so that they meet.
 //! [`checks`] run after every entry. At the [`ending`], all shows are cancelled, the provider settles what is open, and
 //! everybody is erased. A failure is shrunk to a few commands, which are printed with the names that a story would use.
+//!
+//! The simulator compiles [`plan`], [`provider`], [`steps`] and [`world`] too, so these use no other module.
 
 mod add_ons;
 mod bank_transfers;

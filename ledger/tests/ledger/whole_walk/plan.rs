@@ -8,7 +8,8 @@ use super::steps::{self, TOPICS};
 use super::world::{Dice, World};
 
 const OPENING_ROUNDS: usize = 5;
-const MOVES: usize = 500;
+/// The number of moves after the opening.
+pub const MOVES: usize = 500;
 
 /// A command with its caller. `None` if the ledger has no target for it.
 pub type Sent = Option<(Actor, Command)>;
@@ -89,32 +90,44 @@ impl Plan {
         };
         let currency = dice.any(["USD", "USD", "USD", "USD", "JPY", "KWD"]).parse().expect("a currency");
 
-        let mut names = vec![steps::SALE.name];
-        names.extend((0..3 + dice.below(4)).map(|_| TOPICS[1 + dice.below(TOPICS.len() - 1)].name));
-        if names.contains(&steps::BANK_TRANSFERS.name) {
-            names.push(dice.any(steps::BESIDE_BANK_TRANSFERS));
-        }
+        let mut topics = draw_topics(&dice);
         if version < Feature::Shows.since() {
-            names.push(steps::LOOSE_TICKETS.name);
+            topics.push(steps::LOOSE_TICKETS.name);
         }
-        let topics: Vec<_> = TOPICS.iter().filter(|topic| names.contains(&topic.name)).collect();
-        let steps: Vec<&Step> = topics.iter().flat_map(|topic| topic.steps).collect();
-
-        let round = steps.iter().filter(|step| step.opens).map(|step| (*step, Manner::Plain));
-        let mut drawn: Vec<_> = std::iter::repeat_n(round, OPENING_ROUNDS).flatten().collect();
-        // Each seed stresses some steps and neglects others.
-        let weighted = |step: &&'static Step| std::iter::repeat_n(*step, step.weight * dice.any([1, 2, 2, 4]));
-        let urn: Vec<&Step> = steps.iter().flat_map(weighted).collect();
-        for _ in 0..MOVES {
-            let manner = match dice.below(16) {
-                0 => Manner::Careless,
-                1..=2 => Manner::Racing,
-                3 => Manner::Retried,
-                _ => Manner::Plain,
-            };
-            drawn.push((urn[dice.below(urn.len())], manner));
-        }
-        let moves = (2..).zip(drawn).map(|(index, (step, manner))| Move { step, index, seed: dice.roll(), manner });
-        Plan { version, currency, topics: topics.iter().map(|topic| topic.name).collect(), moves: moves.collect() }
+        let moves = draw_moves(&dice, &topics);
+        let topics = TOPICS.iter().map(|topic| topic.name).filter(|name| topics.contains(name)).collect();
+        Plan { version, currency, topics, moves }
     }
+}
+
+/// Returns the names of the sale and of a few other topics.
+pub fn draw_topics(dice: &Dice) -> Vec<&'static str> {
+    let mut names = vec![steps::SALE.name];
+    names.extend((0..3 + dice.below(4)).map(|_| TOPICS[1 + dice.below(TOPICS.len() - 1)].name));
+    if names.contains(&steps::BANK_TRANSFERS.name) {
+        names.push(dice.any(steps::BESIDE_BANK_TRANSFERS));
+    }
+    names
+}
+
+/// Returns the opening of these topics, and then [`MOVES`] random moves.
+pub fn draw_moves(dice: &Dice, names: &[&str]) -> Vec<Move> {
+    let topics = TOPICS.iter().filter(|topic| names.contains(&topic.name));
+    let steps: Vec<&Step> = topics.flat_map(|topic| topic.steps).collect();
+
+    let round = steps.iter().filter(|step| step.opens).map(|step| (*step, Manner::Plain));
+    let mut drawn: Vec<_> = std::iter::repeat_n(round, OPENING_ROUNDS).flatten().collect();
+    // Each seed stresses some steps and neglects others.
+    let weighted = |step: &&'static Step| std::iter::repeat_n(*step, step.weight * dice.any([1, 2, 2, 4]));
+    let urn: Vec<&Step> = steps.iter().flat_map(weighted).collect();
+    for _ in 0..MOVES {
+        let manner = match dice.below(16) {
+            0 => Manner::Careless,
+            1..=2 => Manner::Racing,
+            3 => Manner::Retried,
+            _ => Manner::Plain,
+        };
+        drawn.push((urn[dice.below(urn.len())], manner));
+    }
+    (2..).zip(drawn).map(|(index, (step, manner))| Move { step, index, seed: dice.roll(), manner }).collect()
 }

@@ -1,6 +1,5 @@
 //! Plays moves on a ledger, and runs the checks after every entry.
 
-use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_ledger::command::{Actor, Batch, Command, IdempotencyKey, Submitted};
@@ -41,15 +40,7 @@ pub struct Walk<'a> {
 impl<'a> Walk<'a> {
     pub fn new(plan: &Plan, tally: &'a mut Tally) -> Walk<'a> {
         tally.begin_walk();
-        let world = World {
-            state: State::open(MemoryStore::default()).unwrap(),
-            provider: Default::default(),
-            clock_ms: Cell::new(START_MS),
-            currency: plan.currency,
-            dice: Dice::new(0),
-            is_careless: false,
-            focus: Vec::new(),
-        };
+        let world = World::new(State::open(MemoryStore::default()).unwrap(), START_MS, plan.currency);
         let history = History::new(plan.version);
         Walk {
             world,

@@ -105,6 +105,18 @@ impl Deref for World {
 }
 
 impl World {
+    pub fn new(state: State<MemoryStore>, now_ms: u64, currency: Currency) -> World {
+        World {
+            state,
+            provider: Default::default(),
+            clock_ms: Cell::new(now_ms),
+            currency,
+            dice: Dice::new(0),
+            is_careless: false,
+            focus: Vec::new(),
+        }
+    }
+
     pub fn has(&self, feature: Feature) -> bool {
         self.state.meta().version >= feature.since()
     }

@@ -8,8 +8,10 @@ use rand::seq::IndexedRandom;
 
 use super::faults::{self, QUIET_MS};
 use super::{WorldKind, push};
-use crate::random::{sometimes, stream};
-use crate::schedule::{BoxOffice, Errands, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target, Trading};
+use crate::generator::steps::TOPICS;
+use crate::generator::world::HOUR_MS;
+use crate::random::{magnitude, sometimes, stream};
+use crate::schedule::{BoxOffice, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target, Trading, Walk};
 
 /// Changes the workload, and adds the faults without which the conflict is rare.
 type Prepare = fn(&mut SmallRng, &mut Schedule);
@@ -17,35 +19,35 @@ type Prepare = fn(&mut SmallRng, &mut Schedule);
 /// The features in their turns. Those of one group can share a run.
 const FEATURES: &[(Group, Prepare)] = &[
     (Group::Rooms, room),
-    (Group::Scripted, errands),
+    (Group::Walks, any_topics),
     (Group::Typed, full_show),
-    (Group::Desk, failing_refunds),
+    (Group::Walks, failing_refunds),
     (Group::Typed, trading),
-    (Group::Scripted, errands),
+    (Group::Walks, any_topics),
     (Group::Typed, holds),
     (Group::Typed, payouts),
-    (Group::Desk, lost_charges),
-    (Group::Desk, failing_refunds),
+    (Group::Walks, lost_charges),
+    (Group::Walks, failing_refunds),
     (Group::Typed, edited_seats),
-    (Group::Scripted, errands),
+    (Group::Walks, any_topics),
     (Group::Typed, limited_prices),
-    (Group::Scripted, seasons_and_slots),
+    (Group::Walks, bank_transfers),
     (Group::Rooms, room),
     (Group::Typed, payouts),
     (Group::Typed, cancellation),
-    (Group::Desk, failing_refunds),
-    (Group::Scripted, errands),
+    (Group::Walks, any_topics),
+    (Group::Walks, any_topics),
     (Group::Typed, operators),
-    (Group::Desk, lost_charges),
+    (Group::Walks, lost_charges),
     (Group::Typed, waiting_lists),
     (Group::Migration, migration),
     (Group::Typed, payouts),
     (Group::Typed, refunds),
-    (Group::Desk, failing_refunds),
-    (Group::Desk, lost_charges),
+    (Group::Walks, any_topics),
+    (Group::Walks, lost_charges),
     (Group::Typed, full_show),
     (Group::Typed, festival),
-    (Group::Scripted, seasons_and_slots),
+    (Group::Walks, any_topics),
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,10 +57,8 @@ enum Group {
     Rooms,
     /// It begins with old data.
     Migration,
-    /// The models of the typed clients do not know what errands do.
-    Scripted,
-    /// An operator works through the lists of problems.
-    Desk,
+    /// The models of the typed clients do not know what walkers do.
+    Walks,
 }
 
 fn first(seed: u64) -> (Group, Prepare) {
@@ -74,18 +74,14 @@ pub(super) fn add(schedule: &mut Schedule) {
     let rng = &mut stream(schedule.seed, "features");
     let (group, prepare) = first(schedule.seed);
     let services = schedule.cluster.services.get_or_insert_default();
-    services
-        .extend(rng.random_ratio(if group == Group::Scripted { 2 } else { 1 }, 5).then_some(Program::Notifications));
+    services.extend(rng.random_ratio(if group == Group::Walks { 2 } else { 1 }, 5).then_some(Program::Notifications));
     let others: Vec<Prepare> = FEATURES.iter().filter(|it| it.0 == Group::Typed).map(|it| it.1).collect();
     if group == Group::Typed && rng.random_ratio(1, 4) {
         others.choose(rng).expect("there are some")(rng, schedule);
     }
     prepare(rng, schedule);
     let own = std::mem::take(&mut schedule.faults);
-    // The problems on an operator's lists come from faults already.
-    if group != Group::Desk || rng.random_ratio(1, 3) {
-        faults::add(schedule, WorldKind::Feature);
-    }
+    faults::add(schedule, WorldKind::Feature);
     // A restore would undo the setup of a short run, unless the feature asks for one.
     schedule.faults.retain(|fault| !fault.what.action().name().starts_with("restore"));
     schedule.faults.extend(own);
@@ -264,51 +260,63 @@ fn waiting_lists(rng: &mut SmallRng, schedule: &mut Schedule) {
     schedule.workload.pressing = Some(parties);
 }
 
-/// Scripts expect the ledger's usual policy.
-fn run_scripts(schedule: &mut Schedule, errands: Errands) {
-    schedule.cluster.knobs.keep_policy();
-    schedule.workload.lock_ttl_ms = 2_000;
-    schedule.workload.errands = Some(errands);
+/// Lets walkers play these topics and some others.
+fn walk<'a>(rng: &mut SmallRng, schedule: &'a mut Schedule, topics: &[&str], others: usize) -> &'a mut Walk {
+    let others = TOPICS[1..].sample(rng, others).map(|topic| topic.name);
+    let topics = topics.iter().copied().chain(others).map(String::from).collect();
+    let (pause_ms, trouble_percent) = (rng.random_range(25..=60), sometimes(rng, 0.3, 10..=30));
+    let mishap_ms = sometimes(rng, 0.2, 200..=600);
+    schedule.workload.walk.insert(Walk { topics, pause_ms, trouble_percent, mishap_ms, ..Walk::default() })
 }
 
-fn errands(rng: &mut SmallRng, schedule: &mut Schedule) {
-    let errands = Errands {
-        runners: 3,
-        pause_ms: rng.random_range(50..=150),
-        repeat_percent: sometimes(rng, 0.5, 5..=30),
-        trouble_percent: sometimes(rng, 0.3, 20..=40),
-        ..Errands::default()
-    };
-    run_scripts(schedule, errands);
+fn restore(rng: &mut SmallRng, schedule: &mut Schedule) {
+    schedule.duration_ms = schedule.duration_ms.max(7_000);
+    let restore = FaultKind::Restore { new_key: rng.random() };
+    push(schedule, rng.random_range(1_000..=2_500), rng.random_range(500..=1_800), restore);
 }
 
-/// These scripts have their own turns, because a run is too short for all errands.
-fn seasons_and_slots(rng: &mut SmallRng, schedule: &mut Schedule) {
-    errands(rng, schedule);
-    schedule.workload.errands.get_or_insert_default().scripts = vec!["seasons".into(), "slots".into()];
+/// Moves all clocks alike: mostly ahead, past deadlines that are hours or days away.
+fn jump_clocks(rng: &mut SmallRng, schedule: &mut Schedule) {
+    let by_ms = magnitude::<u64>(rng, 600_000..=10 * 86_400_000) as i64 * if rng.random_ratio(1, 5) { -1 } else { 1 };
+    let at_ms = rng.random_range(schedule.duration_ms / 4..schedule.duration_ms - 1_000);
+    for node in (1..=schedule.nodes).map(Target::Node) {
+        push(schedule, at_ms, 1, FaultKind::ClockJump { node, by_ms });
+    }
 }
 
-fn desk(rng: &mut SmallRng, schedule: &mut Schedule, scripts: &str) {
-    let (scripts, trouble_percent) = (vec![scripts.into()], sometimes(rng, 0.9, 20..=40));
-    run_scripts(schedule, Errands { scripts, runners: 3, pause_ms: 50, repeat_percent: 10, trouble_percent });
+fn any_topics(rng: &mut SmallRng, schedule: &mut Schedule) {
+    walk(rng, schedule, &[], 5);
+    if rng.random_ratio(1, 4) {
+        restore(rng, schedule);
+    }
+    if rng.random_ratio(1, 4) {
+        jump_clocks(rng, schedule);
+    }
 }
 
+fn bank_transfers(rng: &mut SmallRng, schedule: &mut Schedule) {
+    walk(rng, schedule, &["bank transfers", "restores"], 1);
+    if rng.random_ratio(2, 3) {
+        restore(rng, schedule);
+    }
+    if rng.random() {
+        jump_clocks(rng, schedule);
+    }
+}
+
+/// An operator works through the refunds and captures that have failed.
 fn failing_refunds(rng: &mut SmallRng, schedule: &mut Schedule) {
-    plain_sale(rng, &mut schedule.workload, 3);
-    let (refund_ms, mishap_ms) = (rng.random_range(80..=200), rng.random_range(40..=100));
-    schedule.workload.trading = Some(Trading { refund_ms, mishap_ms, ..Trading::default() });
-    desk(rng, schedule, "failed-refunds");
+    let walk = walk(rng, schedule, &["refunds", "troubled payments", "dashboard and disputes"], 1);
+    (walk.trouble_percent, walk.mishap_ms) = (rng.random_range(20..=40), rng.random_range(40..=100));
 }
 
+/// An operator works through what a restore has lost.
 fn lost_charges(rng: &mut SmallRng, schedule: &mut Schedule) {
     let work = &mut schedule.workload;
-    plain_sale(rng, work, 5);
-    work.shows = Some(Shows { fans: 2, standing: 20, ..Shows::default() });
     (work.at_once_percent, work.redirected_percent) = (rng.random_range(20..=60), rng.random_range(20..=60));
-    let at_ms = rng.random_range(1_200..=1_800);
-    let mishap_ms = sometimes(rng, 0.5, 80..=200);
-    work.trading = Some(Trading { cancel_ms: at_ms + QUIET_MS, mishap_ms, ..Trading::default() });
-    schedule.duration_ms = schedule.duration_ms.max(7_000);
-    push(schedule, at_ms, rng.random_range(1_000..=1_800), FaultKind::Restore { new_key: rng.random() });
-    desk(rng, schedule, "lost-charges");
+    walk(rng, schedule, &["restores", "changed shows", "loose tickets"], 1);
+    restore(rng, schedule);
+    if rng.random_ratio(1, 4) {
+        jump_clocks(rng, schedule);
+    }
 }

@@ -18,7 +18,7 @@ mod workload;
 
 use rand::seq::IndexedRandom;
 
-use super::{FaultKind, LOSING_NODES_MIN, Program, Schedule, ScheduledFault, Target, VERSION};
+use super::{FaultKind, Program, Schedule, ScheduledFault, Target, VERSION};
 use crate::random::stream;
 
 /// What a seed runs.
@@ -183,11 +183,6 @@ fn finish(mut schedule: Schedule) -> Schedule {
     faults.retain(|fault| {
         fault.for_ms > 0 && schedule.scope_problem(fault.what.action()).is_none() && has_peer(&fault.what)
     });
-    // Most clocks must be right, and a node that is alone has only its own.
-    let has_restore = faults.iter().any(|fault| fault.what.action().name().starts_with("restore"));
-    if schedule.nodes < LOSING_NODES_MIN || schedule.founders == 1 || has_restore {
-        faults.retain(|fault| fault.what.action().name() != "clock_jump");
-    }
     faults.sort_by_key(|fault| fault.at_ms);
     faults.iter_mut().zip(1..).for_each(|(fault, id)| fault.id = id);
     schedule.faults = faults;

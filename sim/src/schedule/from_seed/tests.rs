@@ -28,9 +28,11 @@ fn a_seed_expands_to_the_longest_run() {
 }
 
 #[test]
-fn the_clock_of_a_lone_node_never_jumps() {
-    let alone = Size { nodes: 1, ..Size::default() };
-    assert!(!(0..100).any(|seed| from_seed(seed, alone).has_fault("clock_jump")));
+fn restores_meet_clock_jumps_and_bank_transfers() {
+    let restores = || schedules(1_000).into_iter().filter(|it| it.has_fault("restore"));
+    let jumps = |nodes| restores().filter(|it| it.nodes == nodes && it.has_fault("clock_jump")).count();
+    let transfers = restores().filter_map(|it| it.workload.walk).filter(|it| it.topics().contains(&"bank transfers"));
+    assert!([jumps(1), jumps(3), transfers.count()].iter().all(|seeds| *seeds >= 3));
 }
 
 #[test]
@@ -44,7 +46,7 @@ fn each_feature_is_on_in_some_seeds_and_off_in_others() {
         ("box office", |it| it.workload.box_office.is_some()),
         ("festival", |it| it.workload.box_office.as_ref().is_some_and(|venue| venue.festival_capacity > 0)),
         ("discount", |it| it.workload.box_office.as_ref().is_some_and(|venue| venue.discount_limit > 0)),
-        ("errands", |it| it.workload.errands.is_some()),
+        ("walk", |it| it.workload.walk.is_some()),
         ("after sale", |it| it.workload.after_sale_ms > 0),
         ("migration", |it| it.cluster.old_version.is_some()),
         ("growth", |it| it.founders == 1),

@@ -157,6 +157,6 @@ fn plain_tickets(rng: &mut SmallRng) -> Load {
         trading: None,
         box_office: None,
         pressing: None,
-        errands: None,
+        walk: None,
     }
 }

@@ -1,10 +1,9 @@
-//! Checks of the responses to [errands](crate::clients::errands).
+//! Checks of the responses to [rule breakers](crate::clients::rule_breakers) and [walkers](crate::clients::walkers).
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use super::evidence::Evidence;
-use crate::schedule::Schedule;
 
 /// The codes with which a node may respond 503. Any other server error is a bug.
 const UNAVAILABLE_CODES: [&str; 9] = [
@@ -19,31 +18,6 @@ const UNAVAILABLE_CODES: [&str; 9] = [
     "outbox_full",
 ];
 
-/// Whether a run follows scripts.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Scripts {
-    #[default]
-    None,
-    /// Their steps must have the expected results.
-    Undisturbed,
-    /// A restore, the provider, a clock or the policy may change their results.
-    Disturbed,
-}
-
-impl Scripts {
-    pub fn of(schedule: &Schedule) -> Scripts {
-        let (work, disturbing) = (&schedule.workload, ["restore", "restore_archive", "clock_jump"]);
-        let Some(errands) = &work.errands else { return Scripts::None };
-        let is_disturbed = errands.trouble_percent + work.at_once_percent + work.redirected_percent > 0
-            || work.trading.is_some()
-            || work.operator_ms > 0
-            || schedule.cluster.version.is_some()
-            || schedule.cluster.knobs.change_policy()
-            || disturbing.iter().any(|kind| schedule.has_fault(kind));
-        if is_disturbed { Scripts::Disturbed } else { Scripts::Undisturbed }
-    }
-}
-
 /// One attempt of a request, and its response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Exchange {
@@ -56,8 +30,6 @@ pub struct Exchange {
     pub status: u16,
     pub code: Option<String>,
     pub replayed: bool,
-    /// What its script expects instead.
-    pub surprise: Option<String>,
 }
 
 impl fmt::Display for Exchange {
@@ -70,7 +42,7 @@ impl fmt::Display for Exchange {
 pub(super) fn server_errors(evidence: &Evidence) -> Vec<String> {
     let is_promised =
         |it: &Exchange| it.status == 503 && it.code.as_deref().is_some_and(|code| UNAVAILABLE_CODES.contains(&code));
-    let failed = evidence.errands.iter().filter(|it| it.status >= 500 && !is_promised(it));
+    let failed = evidence.exchanges.iter().filter(|it| it.status >= 500 && !is_promised(it));
     failed.map(Exchange::to_string).collect()
 }
 
@@ -79,7 +51,7 @@ pub(super) fn server_errors(evidence: &Evidence) -> Vec<String> {
 pub(super) fn rules(evidence: &Evidence) -> Vec<String> {
     let mut decided: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     let mut wrong = Vec::new();
-    for exchange in evidence.errands.iter().filter(|it| it.status < 300) {
+    for exchange in evidence.exchanges.iter().filter(|it| it.status < 300) {
         if exchange.is_forbidden {
             wrong.push(format!("{exchange}, and is forbidden"));
         }
@@ -93,23 +65,36 @@ pub(super) fn rules(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that each step of a script has its expected result, whatever crashes and retries it meets.
-pub(super) fn scripts(evidence: &Evidence) -> Vec<String> {
-    let exchanges = evidence.errands.iter().filter(|_| evidence.scripts == Scripts::Undisturbed);
-    exchanges.filter_map(|exchange| Some(format!("{exchange}, and {}", exchange.surprise.as_ref()?))).collect()
+/// Checks that an acknowledged command is in the entry that its response names, with the same outcome. A node may reject
+/// one without an entry.
+pub(super) fn decisions(evidence: &Evidence) -> Vec<String> {
+    let log: BTreeMap<u64, _> = evidence.inside.log.iter().map(|entry| (entry.index, &entry.decisions)).collect();
+    let mut wrong = Vec::new();
+    for (sent, response) in evidence.decisions.iter().filter(|(_, response)| response.outcome.settled.is_ok()) {
+        let (index, outcome) = (response.index, &response.outcome);
+        if !log.get(&index).is_some_and(|entry| entry.iter().any(|it| (&it.0, &it.1) == (sent, outcome))) {
+            wrong.push(format!("{:?} got {outcome:?}, which entry {index} has not decided", sent.command));
+        }
+    }
+    wrong
 }
 
 #[cfg(test)]
 mod tests {
+    use holdfast_ledger::command::{Actor, Command, Submitted};
+    use holdfast_ledger::outcome::{Outcome, Reply};
+    use holdfast_raft::node::CommandResponse;
+
     use super::*;
+    use crate::checks::inside::evidence::Committed;
 
     fn exchange(request: &str, status: u16, code: Option<&str>) -> Exchange {
         let (request, key, code) = (request.into(), Some("ann 1".into()), code.map(str::to_string));
-        Exchange { request, key, is_forbidden: false, status, code, replayed: false, surprise: None }
+        Exchange { request, key, is_forbidden: false, status, code, replayed: false }
     }
 
     fn run(exchanges: Vec<Exchange>) -> Evidence {
-        Evidence { errands: exchanges, ..Evidence::default() }
+        Evidence { exchanges, ..Evidence::default() }
     }
 
     #[test]
@@ -126,10 +111,17 @@ mod tests {
     }
 
     #[test]
-    fn a_surprise_is_a_finding_unless_the_run_is_disturbed() {
-        let errands = vec![Exchange { surprise: Some("must succeed".into()), ..exchange("PUT /a", 409, None) }];
-        let findings = |kind| scripts(&Evidence { scripts: kind, ..run(errands.clone()) }).len();
-        assert_eq!([Scripts::Undisturbed, Scripts::Disturbed].map(findings), [1, 0]);
+    fn a_response_must_be_the_decision_of_its_entry() {
+        let sent = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };
+        let outcome = |reply| Outcome { settled: Ok(reply), decided_at: 5, replayed: false };
+        let findings = |index, reply| {
+            let response = CommandResponse { outcome: outcome(reply), index, time_ms: 0, shown: None };
+            let mut evidence = Evidence { decisions: vec![(sent.clone(), response)], ..Evidence::default() };
+            let decided = vec![(sent.clone(), outcome(Reply::Done))];
+            evidence.inside.log.push(Committed { index: 5, decisions: decided, ..Committed::default() });
+            decisions(&evidence).len()
+        };
+        assert_eq!([findings(5, Reply::Done), findings(6, Reply::Done), findings(5, Reply::Unchanged)], [0, 1, 1]);
     }
 
     #[test]
