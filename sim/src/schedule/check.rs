@@ -191,6 +191,7 @@ impl Schedule {
             FaultKind::SlowCatchUp { bytes_per_s, .. } => {
                 unless((10_000..=1_000_000).contains(&bytes_per_s), "bytes_per_s: 10000 to 1000000")
             }
+            FaultKind::TimePasses { by_ms } => unless(by_ms <= 2_592_000_000, "by_ms: at most 30 days"),
             FaultKind::SlowBank { by_ms } => unless((1..=20_000).contains(&by_ms), "by_ms: 1 to 20000"),
             FaultKind::Swizzle { every_ms } => unless(every_ms > 0, "every_ms: above 0"),
             FaultKind::Overload { callers } => {

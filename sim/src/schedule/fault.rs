@@ -179,6 +179,8 @@ pub enum FaultKind {
     ClientLoss { permille: u32 },
     /// The node's wall clock jumps, and does not jump back. `for_ms` only keeps other jumps away.
     ClockJump { node: Target, by_ms: i64 },
+    /// This much time passes at once on every clock, also the provider's, as if all machines had slept.
+    TimePasses { by_ms: u64 },
     /// The node's clocks run this many parts per million too fast, or too slow if negative.
     ClockDrift { node: Target, ppm: i64 },
     /// Each synced write of the node takes up to this long, in milliseconds.
@@ -298,6 +300,7 @@ impl FaultKind {
     pub fn describe(&self) -> (&'static str, Scope) {
         match self {
             FaultKind::Crash { node, .. } => ("crash", Scope::Node(*node)),
+            FaultKind::TimePasses { .. } => ("time_passes", Scope::Cluster),
             FaultKind::CrashAll { .. } => ("crash_all", Scope::Cluster),
             FaultKind::CrashAt { node: Target::Any, .. } => ("crash_at", Scope::Cluster),
             FaultKind::CrashAt { node, .. } => ("crash_at", Scope::Node(*node)),

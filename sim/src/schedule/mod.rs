@@ -342,7 +342,7 @@ impl Schedule {
     /// Returns the most by which the cluster's time may differ from true time, unless a fault changes a clock. The nodes
     /// measure each other's clocks within a message's delay.
     pub fn clock_error_ms(&self) -> Option<u64> {
-        let changes_a_clock = self.has_fault("clock_jump") || self.has_fault("clock_drift");
+        let changes_a_clock = ["clock_jump", "clock_drift", "time_passes"].iter().any(|kind| self.has_fault(kind));
         (!changes_a_clock).then_some(self.cluster.clock_offset_ms + CLOCK_EXCHANGE_ERROR_MS)
     }
 

@@ -3,6 +3,7 @@
 //! Only the node's reading of the time is affected. Its timers run on true (virtual) time, like a kernel's when the
 //! clock is set. Drift affects the monotonic clock too, and a jump does not.
 
+use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -56,8 +57,23 @@ pub fn elapsed() -> Duration {
     TimeHandle::current().elapsed()
 }
 
+thread_local! {
+    /// The times that this thread's run has skipped: when, in nanoseconds of the run, and how many milliseconds.
+    static SKIPS: RefCell<Vec<(u64, u64)>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Lets time pass for all clocks, but not for timers.
+pub fn skip(by_ms: u64) {
+    SKIPS.with_borrow_mut(|skips| skips.push((elapsed().as_nanos() as u64, by_ms)));
+}
+
+/// Returns the milliseconds that were skipped up to this time of the run.
+pub fn skipped_ms(at_ns: u64) -> u64 {
+    SKIPS.with_borrow(|skips| skips.iter().filter(|(from_ns, _)| *from_ns <= at_ns).map(|(_, by_ms)| by_ms).sum())
+}
+
 fn true_us() -> i64 {
-    elapsed().as_micros() as i64
+    (elapsed() + Duration::from_millis(skipped_ms(u64::MAX))).as_micros() as i64
 }
 
 impl SimClock {

@@ -198,6 +198,7 @@ impl World {
             FaultKind::Swizzle { every_ms } => self.swizzle(fault, every_ms),
             FaultKind::ClientLoss { permille } => self.clients.loss_permille.store(permille, Ordering::Relaxed),
             FaultKind::ClockJump { by_ms, .. } => machine().clock.jump(by_ms),
+            FaultKind::TimePasses { by_ms } => super::clocks::skip(by_ms),
             FaultKind::ClockDrift { ppm, .. } => machine().clock.drift(ppm),
             FaultKind::SlowDisk { max_ms, .. } => {
                 let (least_us, most_us) = self.cluster.sync_us_of(node());
@@ -344,6 +345,7 @@ impl World {
             FaultKind::CrashService { service, copy } => self.recover(service_number(service, copy), id),
             // These happen at once, or their task ends by itself.
             FaultKind::ClockJump { .. }
+            | FaultKind::TimePasses { .. }
             | FaultKind::NewPaymentsKey {}
             | FaultKind::HungDisk { .. }
             | FaultKind::Leave { .. }

@@ -12,7 +12,7 @@ use holdfast_sim::schedule::{FaultKind, Schedule, ScheduledFault};
 use crate::{directory, printed, sim_in};
 
 /// Faults that no seed draws from a family.
-const OTHERS: [&str; 13] = [
+const OTHERS: [&str; 14] = [
     "aimed",
     "arrive",
     "copy_behind_partition",
@@ -25,6 +25,7 @@ const OTHERS: [&str; 13] = [
     "slow_failover",
     "stale",
     "start_twice",
+    "time_passes",
     "undo",
 ];
 

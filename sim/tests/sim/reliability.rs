@@ -49,7 +49,10 @@ fn known() -> BTreeSet<String> {
         ["aimed", "stale", "depart", "firewall", "arrive", "raise", "new_payments_key", "raft/tests"]
             .map(String::from)
             .into();
-    known.extend(["copy_behind_partition", "slow_catch_up", "slow_failover", "start_twice", "undo"].map(String::from));
+    known.extend(
+        ["copy_behind_partition", "slow_catch_up", "slow_failover", "start_twice", "time_passes", "undo"]
+            .map(String::from),
+    );
     known.extend(DURING_THE_RUN.map(String::from));
     known.extend(FAMILIES.iter().flat_map(|family| family.kinds).map(|kind| kind.to_string()));
     known.extend(CHECKS.iter().map(|check| check.name.to_string()));

@@ -8,8 +8,8 @@ use rand::seq::IndexedRandom;
 
 use super::faults::{self, QUIET_MS};
 use super::{WorldKind, push};
-use crate::generator::steps::TOPICS;
-use crate::generator::world::HOUR_MS;
+use crate::clients::walkers::generator::steps::TOPICS;
+use crate::clients::walkers::generator::world::HOUR_MS;
 use crate::random::{magnitude, sometimes, stream};
 use crate::schedule::{BoxOffice, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target, Trading, Walk};
 
@@ -275,13 +275,19 @@ fn restore(rng: &mut SmallRng, schedule: &mut Schedule) {
     push(schedule, rng.random_range(1_000..=2_500), rng.random_range(500..=1_800), restore);
 }
 
-/// Moves all clocks alike: mostly ahead, past deadlines that are hours or days away.
+/// Lets hours or days pass, which ends what waits that long. Or all clocks jump alike, by as much as a lone node follows.
 fn jump_clocks(rng: &mut SmallRng, schedule: &mut Schedule) {
-    let by_ms = magnitude::<u64>(rng, 600_000..=10 * 86_400_000) as i64 * if rng.random_ratio(1, 5) { -1 } else { 1 };
-    let at_ms = rng.random_range(schedule.duration_ms / 4..schedule.duration_ms - 1_000);
-    for node in (1..=schedule.nodes).map(Target::Node) {
-        push(schedule, at_ms, 1, FaultKind::ClockJump { node, by_ms });
+    let at_ms = rng.random_range(QUIET_MS..schedule.duration_ms - 1_000);
+    if rng.random() {
+        let by_ms = magnitude(rng, HOUR_MS..=240 * HOUR_MS);
+        return push(schedule, at_ms.max(schedule.duration_ms / 2), 1, FaultKind::TimePasses { by_ms });
     }
+    let by_ms = rng.random_range(-(HOUR_MS as i64)..HOUR_MS as i64);
+    for node in (1..=schedule.nodes).map(Target::Node) {
+        push(schedule, at_ms / 2, 1, FaultKind::ClockJump { node, by_ms });
+    }
+    // A lone node follows after ten seconds, or at its start.
+    push(schedule, at_ms / 2 + 1, 1, FaultKind::CrashAll { power: false });
 }
 
 fn any_topics(rng: &mut SmallRng, schedule: &mut Schedule) {
@@ -316,7 +322,7 @@ fn lost_charges(rng: &mut SmallRng, schedule: &mut Schedule) {
     (work.at_once_percent, work.redirected_percent) = (rng.random_range(20..=60), rng.random_range(20..=60));
     walk(rng, schedule, &["restores", "changed shows", "loose tickets"], 1);
     restore(rng, schedule);
-    if rng.random_ratio(1, 4) {
+    if rng.random_ratio(1, 3) {
         jump_clocks(rng, schedule);
     }
 }

@@ -86,6 +86,7 @@ fn all_kinds_of_faults_occur() {
         "slow_catch_up",
         "slow_failover",
         "start_twice",
+        "time_passes",
     ];
     assert_eq!(kinds, of_families.chain(others).collect());
 }

@@ -6,7 +6,7 @@ use holdfast_services::payments::provider::{
     self, Charge, Dispute, Intent, MoneyBack, ProviderRefund, Refund, RefundTag,
 };
 
-use crate::world::clocks::EPOCH_MS;
+use crate::world::clocks::{EPOCH_MS, skipped_ms};
 
 /// The page at which a buyer confirms a charge.
 pub(super) const BANK_PAGE: &str = "https://bank.example/confirm";
@@ -206,5 +206,5 @@ impl Line {
 
 /// Converts a time of the run to seconds since the Unix epoch.
 pub(super) fn epoch_s(at_ns: u64) -> u64 {
-    (EPOCH_MS + at_ns / 1_000_000) / 1_000
+    (EPOCH_MS + skipped_ms(at_ns) + at_ns / 1_000_000) / 1_000
 }
