@@ -238,6 +238,12 @@ bugs! {
     CampaignWithoutLinks = "campaign-without-links",
     /// Reads and early rejections use the time of the last entry, however long ago that was.
     ReadAtLastEntry = "read-at-last-entry",
+    /// A lone voter follows every lasting step of its clock, however large.
+    FollowAnyStep = "follow-any-step",
+    /// The relay takes the events that a stream has lost at its beginning for old ones, and does not publish them again.
+    TrustStreamBeginning = "trust-stream-beginning",
+    /// After a restore, the emails that still waited at the backup are never sent.
+    ForgetWaitingEmails = "forget-waiting-emails",
 }
 
 impl fmt::Display for Bug {

@@ -12,6 +12,7 @@ use holdfast_events::dead;
 use holdfast_events::wire::header::CE_ID;
 use holdfast_events::wire::{Envelope, Structured};
 use holdfast_ledger::entities::Progress;
+use holdfast_ledger::planted::{Bug, at_work};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use tokio::time::{Instant, sleep};
@@ -123,7 +124,7 @@ impl<F: Fn(&Envelope) -> bool> Leftovers<F> {
                 position.is_complete = true;
                 break;
             };
-            if !done.covers(seq, seq) {
+            if !done.covers(seq, seq) && !at_work(Bug::ForgetWaitingEmails) {
                 self.send(connection, position, event).await?;
             }
             position.after = Some(seq);

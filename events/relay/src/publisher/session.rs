@@ -145,6 +145,9 @@ impl<O: Outbox> Relay<O> {
     /// Removes a stream that has lost its first events, because nothing can be inserted there. The next session fills a
     /// new one from the outbox, which has all that this one had.
     async fn check_beginning(&self, opened: &Opened, state: StreamState) -> Result<(), RelayError> {
+        if at_work(Bug::TrustStreamBeginning) {
+            return Ok(());
+        }
         let Some(row) = lost_before(&OutboxRows(&*self.outbox), &*opened.connection, state).await? else {
             return Ok(());
         };

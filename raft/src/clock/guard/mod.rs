@@ -131,7 +131,7 @@ impl ClockGuard {
         let ahead_ms = own_ms - offset_ms;
         // A machine without a hardware clock starts far in the past. A count from there is no better than any step.
         let has_count = self.started_ledger_ms - seen_ms <= self.lone_step_ms_max;
-        if has_count && ahead_ms > self.lone_step_ms_max {
+        if has_count && ahead_ms > self.lone_step_ms_max && !at_work(Bug::FollowAnyStep) {
             let is_same = |held: &HeldStep| {
                 (held.boot_id, held.offset_ms) == (self.boot_id, offset_ms)
                     && (held.ahead_ms - ahead_ms).abs() <= self.tolerance_ms
