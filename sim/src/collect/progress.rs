@@ -105,7 +105,21 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     if let Some(user) = meta.guests_upto {
         return Some(format!("the addresses of guests are indexed only up to {user}"));
     }
-    events_in_flight(world, meta.lineage, meta.event_seq)
+    events_in_flight(world, meta.lineage, meta.event_seq).or_else(|| {
+        let node = world.env.live.lock().get(&number)?.clone();
+        peek(&node, |state| undelivered(state, world))?
+    })
+}
+
+/// Describes events of the outbox that their consumers are still owed, although the stream has its end.
+fn undelivered(state: &State<StateStore>, world: &World) -> Result<Option<String>, StoreError> {
+    let (lineage, first) = (state.meta().lineage, query::events(state, 0, 1)?.first_kept);
+    let restored = world.env.ended_lineages.all().last().map_or(0, |ended| ended.event_seq);
+    let lacked = world.env.broker.before_first(lineage);
+    if lacked > restored && lacked >= first {
+        return Ok(Some(format!("the stream begins after event {lacked}, which the outbox has")));
+    }
+    Ok(None)
 }
 
 fn awaits_transfer(state: &State<StateStore>) -> Result<bool, StoreError> {

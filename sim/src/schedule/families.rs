@@ -74,7 +74,13 @@ pub const FAMILIES: &[Family] = &[
     family("upgrade", &["upgrade", "downgrade"], [3, 0, 20], 50, upgrade),
     family("restore", &["restore", "restore_again", "restore_archive"], [10, 35, 20], 100, restore),
     family("store", &["store_away", "store_faults", "store_loses_segment"], [8, 0, 15], 200, store),
-    family("broker", &["broker_away", "broker_wiped", "broker_restored", "broker_loses_end"], [8, 15, 35], 100, broker),
+    family(
+        "broker",
+        &["broker_away", "broker_wiped", "broker_restored", "broker_loses_beginning", "broker_loses_end"],
+        [8, 15, 35],
+        100,
+        broker,
+    ),
     family("broker_faults", &["broker_faults"], [8, 25, 35], 300, broker_faults),
     family("bank", &["bank_outage", "slow_bank"], [0, 45, 50], 100, bank),
     family("service", &["crash_service"], [0, 70, 40], 30, crash_service),
@@ -245,10 +251,11 @@ fn store(dice: &mut Dice) -> FaultKind {
 }
 
 fn broker(dice: &mut Dice) -> FaultKind {
-    match dice.of(0..=4) {
+    match dice.of(0..=5) {
         0 | 1 => FaultKind::BrokerAway {},
         2 => FaultKind::BrokerWiped {},
         3 => FaultKind::BrokerRestored {},
+        4 => FaultKind::BrokerLosesBeginning {},
         _ => FaultKind::BrokerLosesEnd { messages: dice.of(1..=100).into() },
     }
 }

@@ -212,6 +212,8 @@ pub enum FaultKind {
     BrokerRestored {},
     /// The broker loses its newest messages, though it has acknowledged them.
     BrokerLosesEnd { messages: u64 },
+    /// The ledger's stream loses all its messages and keeps its last number, and its consumers skip them.
+    BrokerLosesBeginning {},
     /// Of 1,000 publishes, deliveries and acknowledgements, this many are lost, late, doubled or out of order.
     BrokerFaults { permille: u32 },
     /// Of 1,000 calls from the services to the nodes, this many are lost, lose their response, are repeated, or are
@@ -365,6 +367,7 @@ impl FaultKind {
             FaultKind::BrokerAway {} => ("broker_away", Scope::Broker),
             FaultKind::BrokerWiped {} => ("broker_wiped", Scope::Broker),
             FaultKind::BrokerRestored {} => ("broker_restored", Scope::Broker),
+            FaultKind::BrokerLosesBeginning {} => ("broker_loses_beginning", Scope::Broker),
             FaultKind::BrokerLosesEnd { .. } => ("broker_loses_end", Scope::Broker),
             FaultKind::BrokerFaults { .. } => ("broker_faults", Scope::Broker),
             FaultKind::ServiceFaults { .. } => ("service_faults", Scope::Service(Program::Payments, 1)),

@@ -88,6 +88,12 @@ impl SimBroker {
         self.broker.lose_newest(messages);
     }
 
+    /// Empties the stream of a lineage, which keeps its last number.
+    pub fn lose_beginning(&self, lineage: u16) {
+        self.note_ends();
+        self.broker.lose_beginning(&ledger_stream(lineage));
+    }
+
     /// Removes a stream, as an operator does when the relay asks for it. The relay then fills a new one from the
     /// ledger's outbox.
     pub async fn remove(&self, stream: &str) -> Result<bool, BrokerError> {
@@ -129,6 +135,11 @@ impl SimBroker {
     /// Returns the number of the last message in a lineage's stream.
     pub fn published(&self, lineage: u16) -> u64 {
         self.broker.last(&ledger_stream(lineage))
+    }
+
+    /// Returns the number of the last message that the stream of a lineage lacks at its beginning.
+    pub fn before_first(&self, lineage: u16) -> u64 {
+        self.messages(lineage).first().map_or(self.published(lineage), |first| first.seq - 1)
     }
 
     /// Returns how many messages of that stream these consumers have not acknowledged.

@@ -269,6 +269,7 @@ impl World {
                 self.env.broker.away(true);
             }
             FaultKind::BrokerRestored {} => self.env.broker.copy(id),
+            FaultKind::BrokerLosesBeginning {} => self.env.broker.lose_beginning(self.env.ended_lineages.current()),
             FaultKind::BrokerLosesEnd { messages } => self.env.broker.lose_end(messages),
             FaultKind::BrokerFaults { permille } => self.env.broker.misbehave(permille),
             FaultKind::ServiceFaults { permille } => self.env.service_fault_permille.store(permille, Ordering::Relaxed),
@@ -362,6 +363,7 @@ impl World {
             | FaultKind::Overload { .. }
             | FaultKind::Transfer { .. }
             | FaultKind::Prefer { .. }
+            | FaultKind::BrokerLosesBeginning {}
             | FaultKind::BrokerLosesEnd { .. } => {}
         }
     }

@@ -68,7 +68,7 @@ pub fn stream(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();
     // A restored ledger has a new stream, which begins with its first new event.
     let restored = seen.rows.iter().take_while(|row| lineage_of_event(&row.id) < Some(seen.lineage)).count() as u64;
-    let mut next = seen.stream.first().map_or(restored + 1, |(seq, _)| *seq);
+    let mut next = seen.stream.first().map_or(restored.max(seen.gone) + 1, |(seq, _)| *seq);
     for (seq, heard) in &seen.stream {
         if *seq != next {
             wrong.push(format!("the stream has {seq} where {next} is next"));
