@@ -418,6 +418,10 @@ pub struct EventEvidence {
     /// A failed broker may have lost events up to this number before a consumer received them, and nothing stores them
     /// any more.
     pub gone: u64,
+    /// The number of the outbox's first event, if it has any.
+    pub first_kept: Option<u64>,
+    /// The events that a consumer has given up, each with the reason.
+    pub dead_letters: Vec<String>,
     /// The stream's messages, each with its number there.
     pub stream: Vec<(u64, HeardEvent)>,
     /// All events that a consumer could receive at any time.
@@ -437,6 +441,11 @@ impl EventEvidence {
     /// in time, and a broker may have lost others for good.
     pub(super) fn is_due(&self, row: &Row) -> bool {
         lineage_of_event(&row.id) == Some(self.lineage) && row.seq > self.gone
+    }
+
+    /// Returns whether an event's emails must have been sent. A restored ledger sends those of the events in its outbox.
+    pub(super) fn owes_emails(&self, row: &Row) -> bool {
+        self.is_due(row) || self.first_kept.is_some_and(|first| row.seq >= first)
     }
 
     /// Returns whether the archive cannot know the event: its lineage has ended, and it is newer than the last poll.

@@ -41,6 +41,7 @@ pub async fn collect(world: &World) -> Evidence {
         absent: Program::ALL.into_iter().filter(|program| !world.env.services.contains(program)).collect(),
         heard: world.env.heard_events.events(),
         mails: world.env.sent_mail.mails(),
+        dead_letters: world.env.broker.dead_letters(),
         copy: world.env.ticket_copy.tickets(),
         copy_lineage: world.env.ticket_copy.lineage(),
         addresses: addresses(world),
@@ -60,6 +61,7 @@ pub async fn collect(world: &World) -> Evidence {
             evidence.events.lineage = state.meta().lineage;
             let kept = rows(state, 0, &clusters)?;
             let first = kept.first().map_or(u64::MAX, |row| row.seq);
+            evidence.events.first_kept = kept.first().map(|row| row.seq);
             evidence.events.rows = evidence.events.archived.iter().filter(|row| row.seq < first).cloned().collect();
             evidence.events.rows.extend(kept);
             evidence.shows.resale_of = evidence.events.rows.iter().filter_map(listing).collect();

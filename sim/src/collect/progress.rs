@@ -3,7 +3,8 @@
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::State;
 use holdfast_ledger::entities::{
-    Dispute, Journal, LostChargeStatus, PaymentStatus, RefundChannel, RefundHold, RefundStatus, RepaymentState,
+    ConsumerId, Dispute, Journal, LostChargeStatus, PaymentStatus, RefundChannel, RefundHold, RefundStatus,
+    RepaymentState,
 };
 use holdfast_ledger::id::{OrderId, RefundId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
@@ -119,7 +120,21 @@ fn undelivered(state: &State<StateStore>, world: &World) -> Result<Option<String
     if lacked > restored && lacked >= first {
         return Ok(Some(format!("the stream begins after event {lacked}, which the outbox has")));
     }
-    Ok(None)
+    if restored < first.max(1) || !world.env.services.contains(&Program::Notifications) {
+        return Ok(None);
+    }
+    // The email about an unpaid lock waits longer than a run lasts.
+    let progress = query::progress(state)?;
+    let open = |(consumer, durable): (ConsumerId, &str)| {
+        let is_recorded = |seq| progress.iter().any(|(it, done)| *it == consumer && done.covers(seq, seq));
+        // An instance that has not yet heard of the restore finishes an event without recording that.
+        let replayed = world.env.broker.finished_replays(durable);
+        let seq = (first.max(1)..=restored).find(|seq| !is_recorded(*seq) && !replayed.contains(seq))?;
+        Some(format!("{durable} has not finished event {seq}, which is from before the restore"))
+    };
+    Ok([(ConsumerId::Emails, "notifications"), (ConsumerId::Notices, "notifications-notices")]
+        .into_iter()
+        .find_map(open))
 }
 
 fn awaits_transfer(state: &State<StateStore>) -> Result<bool, StoreError> {

@@ -182,8 +182,8 @@ fn expected(evidence: &Evidence) -> (BTreeMap<String, Expected<'_>>, BTreeSet<St
     };
     for row in seen.rows.iter().filter(may_cause_email).filter(|row| !context.is_itemised(row)) {
         for (template, reader) in required(row) {
-            // No consumer may have received the event: its lineage has ended, or a broker has lost it for good.
-            let is_due = seen.is_due(row) && !context.excuses(template, row);
+            // No consumer may have received the event: a restore or a broker has lost it for good.
+            let is_due = seen.owes_emails(row) && !context.excuses(template, row);
             known.insert(name(template, row), Expected { reader, is_due, may_vary: context.may_vary(row) });
         }
     }

@@ -40,6 +40,8 @@ fn good() -> Evidence {
         lineage: 1,
         earlier: BTreeSet::new(),
         gone: 0,
+        first_kept: None,
+        dead_letters: Vec::new(),
         copy_lineage: 1,
         stream: rows.iter().map(|row| (row.seq, heard(row))).collect(),
         heard: rows.iter().map(heard).collect(),
@@ -172,6 +174,22 @@ fn events_that_a_broker_lost_for_good_may_be_missing() {
     };
     assert_eq!(objections(lost(4)), Vec::<String>::new());
     assert_eq!(objections(lost(3)), ["listeners"]);
+}
+
+#[test]
+fn a_restored_ledger_owes_the_emails_of_the_events_in_its_outbox() {
+    let unsent = |first_kept| {
+        let mut evidence = good();
+        (evidence.events.lineage, evidence.events.first_kept) = (2, Some(first_kept));
+        evidence.events.mails.remove(1);
+        mails(&evidence).len()
+    };
+    assert_eq!([6, 7].map(unsent), [1, 0]);
+}
+
+#[test]
+fn a_dead_letter_is_seen() {
+    assert_eq!(objections(|seen| seen.dead_letters.push("notifications has given up".into())), ["dead letters"]);
 }
 
 #[test]

@@ -11,7 +11,9 @@ use super::{WorldKind, push};
 use crate::clients::walkers::generator::steps::TOPICS;
 use crate::clients::walkers::generator::world::HOUR_MS;
 use crate::random::{magnitude, sometimes, stream};
-use crate::schedule::{BoxOffice, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target, Trading, Walk};
+use crate::schedule::{
+    BoxOffice, COPIES, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target, Trading, Walk,
+};
 
 /// Changes the workload, and adds the faults without which the conflict is rare.
 type Prepare = fn(&mut SmallRng, &mut Schedule);
@@ -47,12 +49,15 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Walks, lost_charges),
     (Group::Typed, full_show),
     (Group::Typed, festival),
+    (Group::Alone, waiting_emails),
     (Group::Walks, any_topics),
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Group {
     Typed,
+    /// It shares its run with no other.
+    Alone,
     /// It needs three nodes.
     Rooms,
     /// It begins with old data.
@@ -253,6 +258,21 @@ fn operators(rng: &mut SmallRng, schedule: &mut Schedule) {
     let breaker = Pressing { rule_breakers: 1, pause_ms: 800, ..Pressing::draw(rng) };
     work.pressing = Some(Pressing { racers: 0, parties: 0, private_sellers: 0, ..breaker });
     schedule.cluster.services = None;
+}
+
+/// A backup is taken while emails wait for the broker or for their service.
+fn waiting_emails(rng: &mut SmallRng, schedule: &mut Schedule) {
+    plain_sale(rng, &mut schedule.workload, 3);
+    schedule.cluster.services = Some(vec![Program::Payments, Program::Notifications]);
+    let (at_ms, for_ms) = (rng.random_range(QUIET_MS..1_000), 4_000);
+    if rng.random() {
+        push(schedule, at_ms, for_ms, FaultKind::BrokerAway {});
+    } else {
+        for copy in 1..=COPIES {
+            push(schedule, at_ms, for_ms, FaultKind::CrashService { service: Program::Notifications, copy });
+        }
+    }
+    restore(rng, schedule);
 }
 
 fn waiting_lists(rng: &mut SmallRng, schedule: &mut Schedule) {
