@@ -19,6 +19,7 @@ use holdfast_relay::publisher::{self, Relay};
 use madsim::net::Endpoint;
 use tokio::time::sleep;
 
+use super::clocks::{EPOCH_MS, elapsed};
 use super::environment::{Environment, key_seed, options};
 use super::members::http_addr;
 use super::rpc::{self, Admit};
@@ -45,6 +46,11 @@ pub async fn run(env: Arc<Environment>, number: u32) {
         Err(reason) => return env.stopped(number, reason),
     };
     env.trace.note(format_args!("n{number} is up"));
+    if env.members.all().len() == 1 {
+        // A lone node may start with its clock's time, and the watch may miss that it was down.
+        let true_ms = EPOCH_MS + elapsed().as_millis() as u64;
+        env.observed.lock().clocks(&[env.machines[&number].clock.wall_ms() as i64 - true_ms as i64], 1);
+    }
     env.founded.store(true, Ordering::Relaxed);
     let app = app(&env, number, node.clone());
     let endpoint = match Endpoint::bind(http_addr(number)).await {

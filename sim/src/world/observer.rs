@@ -39,6 +39,8 @@ pub struct Observed {
 
 /// The error of a clock, in milliseconds, above which it is wrong.
 const WRONG_MS: i64 = 1_500;
+/// A lone node does not follow a step of its clock that is this large, while it runs.
+pub const FAR_AHEAD_MS: i64 = 2 * 3_600_000;
 /// The difference of two clocks, in milliseconds, up to which they agree.
 const AGREEING_MS: i64 = 3_000;
 

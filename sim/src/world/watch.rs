@@ -9,9 +9,9 @@ use holdfast_raft::node::Status;
 use madsim::runtime::Handle;
 use tokio::time::sleep;
 
-use super::clocks::{EPOCH_MS, elapsed};
+use super::clocks::{EPOCH_MS, elapsed, skipped_ms};
 use super::health::leader_of;
-use super::observer::Stop;
+use super::observer::{FAR_AHEAD_MS, Stop};
 use super::{LastPoll, POLL_INTERVAL, World};
 use crate::finding::{Class, Finding};
 
@@ -55,8 +55,12 @@ impl World {
         let voters = leader.map_or(0, |(_, status)| status.members.iter().filter(|(_, _, votes)| *votes).count());
         let voters = if voters == 0 { ahead_ms.len() } else { voters };
         let off = ahead_ms.iter().filter(|ahead_ms| ahead_ms.unsigned_abs() > self.cluster.clock_offset_ms + 1).count();
+        let has_time = self.env.live.lock().values().any(|node| node.agreed_time_ms() > 0);
+        let holds_step = has_time && skipped_ms(u64::MAX) == 0 && matches!(ahead_ms[..], [ms] if ms >= FAR_AHEAD_MS);
         let mut observed = self.env.observed.lock();
-        observed.clocks(&ahead_ms, voters);
+        if !holds_step {
+            observed.clocks(&ahead_ms, voters);
+        }
         observed.clocks_off |= !observed.clocks_set && 2 * off >= voters;
     }
 

@@ -45,6 +45,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Migration, migration),
     (Group::Typed, payouts),
     (Group::Typed, refunds),
+    (Group::Alone, clock_far_ahead),
     (Group::Walks, any_topics),
     (Group::Walks, lost_charges),
     (Group::Typed, full_show),
@@ -273,6 +274,16 @@ fn waiting_emails(rng: &mut SmallRng, schedule: &mut Schedule) {
         }
     }
     restore(rng, schedule);
+}
+
+/// A clock is hours or months ahead, for longer than a lone node needs to follow a small step.
+fn clock_far_ahead(rng: &mut SmallRng, schedule: &mut Schedule) {
+    plain_sale(rng, &mut schedule.workload, 2);
+    (schedule.workload.think_ms, schedule.workload.cancelled_percent) = (500, 70);
+    schedule.duration_ms = schedule.duration_ms.max(14_000);
+    let (node, by_ms) = (Target::Node(1), magnitude(rng, 3 * HOUR_MS..=10_000 * HOUR_MS) as i64);
+    push(schedule, rng.random_range(QUIET_MS..1_500), 1, FaultKind::ClockJump { node, by_ms });
+    push(schedule, rng.random_range(12_000..13_500), 1, FaultKind::ClockJump { node, by_ms: -by_ms });
 }
 
 fn waiting_lists(rng: &mut SmallRng, schedule: &mut Schedule) {
