@@ -73,8 +73,8 @@ pub struct Evidence {
     pub calls: Vec<Call>,
     /// The calls that a restore has undone completely.
     pub lost: Vec<Call>,
-    /// The orders whose buyers still have time to pay by bank transfer.
-    pub awaited_bank_transfers: BTreeSet<String>,
+    /// The orders whose locks rightly outlast the run.
+    pub long_locks: BTreeSet<String>,
     /// Lineages that restores have ended.
     pub ended_lineages: Vec<EndedLineage>,
     pub ends: Vec<End>,

@@ -215,9 +215,9 @@ fn replicas(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that after a quiet time every lock has ended, unless it waits for a bank transfer.
+/// Checks that after a quiet time every lock has ended, unless it is one that lasts for hours.
 fn nothing_left_open(evidence: &Evidence) -> Vec<String> {
-    let is_overdue = |order: &String| !evidence.awaited_bank_transfers.contains(order);
+    let is_overdue = |order: &String| !evidence.long_locks.contains(order);
     let live = evidence
         .orders
         .iter()

@@ -10,7 +10,7 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::state::StateStore;
 
-use super::queries::{all, awaited_bank_transfers, captured_payment};
+use super::queries::{all, captured_payment, long_locks};
 use crate::checks::evidence::{
     ChargeEnd, CopiedTicket, Evidence, ListingEnd, OrderEnd, Receipt, RequestEnd, ShowEvidence, ShowTicket, TicketEnd,
     VenueEvidence,
@@ -76,7 +76,7 @@ pub(super) fn read_ledger(
     evidence.reported_charges.extend(lost.iter().filter(|(_, it)| is_decided(it)).map(|(intent, _)| intent.clone()));
     let returned = lost.into_iter().filter(|(_, charge)| charge.status == LostChargeStatus::Refunded);
     evidence.returned_charges = returned.map(|(intent, _)| intent).collect();
-    evidence.awaited_bank_transfers = awaited_bank_transfers(state)?;
+    evidence.long_locks = long_locks(state)?;
     // The buyers at the box office are guests whom no client knows.
     let mut users = users.to_vec();
     for (id, order) in

@@ -13,7 +13,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::state::StateStore;
 use holdfast_services::payments::provider::Refund;
 
-use super::queries::{all, awaited_bank_transfers, captured_payment};
+use super::queries::{all, captured_payment, long_locks};
 use crate::schedule::Program;
 use crate::world::World;
 use crate::world::archive::peek;
@@ -65,7 +65,7 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     let for_people = peek(node, refunds_for_people)?;
     let has_failed_capture = peek(node, has_failed_capture)?;
     let first_open = peek(node, first_open_payment)?;
-    let awaited = peek(node, awaited_bank_transfers)?.len() as u64;
+    let awaited = peek(node, long_locks)?.len() as u64;
     let (number, locks, payments) = (*number, meta.orders_live.saturating_sub(awaited), meta.payments_open);
     drop(live);
     if locks + payments > 0 {

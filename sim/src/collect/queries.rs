@@ -11,11 +11,20 @@ use holdfast_ledger::storage::store::{Order, Read, StoreError};
 use holdfast_ledger::storage::tables::Table;
 use holdfast_raft::state::StateStore;
 
-/// Returns the orders that wait for a bank transfer, and still have time. Their locks last longer than any run.
-pub(super) fn awaited_bank_transfers(state: &State<StateStore>) -> Result<BTreeSet<String>, StoreError> {
-    let mut locks = all(|after| query::locks_live(state, after, PAGE_ROWS_MAX))?;
-    locks.retain(|(_, order)| order.awaits_bank_transfer() && order.deadline_ms > state.meta().now_ms);
-    Ok(locks.iter().map(|(id, _)| id.to_string()).collect())
+/// The longest offer of a waiting list for whose end a run waits, in milliseconds.
+const OFFER_MS_MAX: u64 = 30_000;
+
+/// Returns the orders whose locks outlast any run, and still have time: they wait for a bank transfer, or a waiting list
+/// has offered them long before their show.
+pub(super) fn long_locks(state: &State<StateStore>) -> Result<BTreeSet<String>, StoreError> {
+    let mut long = BTreeSet::new();
+    for (id, order) in all(|after| query::locks_live(state, after, PAGE_ROWS_MAX))? {
+        let is_offer = order.deadline_ms > order.created_ms + OFFER_MS_MAX && query::is_from_waiting_list(state, id)?;
+        if (is_offer || order.awaits_bank_transfer()) && order.deadline_ms > state.meta().now_ms {
+            long.insert(id.to_string());
+        }
+    }
+    Ok(long)
 }
 
 /// Returns the payment for which a charge was captured. After a restore it may be another one of the order, or none.

@@ -46,6 +46,8 @@ const SWEEP_AGE_MS: u64 = 500;
 const RECOVERY_INTERVAL: Duration = Duration::from_millis(500);
 const ACCOUNT_INTERVAL: Duration = Duration::from_secs(8);
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(400);
+/// The longest delay of the email about an unpaid lock. That of production would outlast a run.
+const LOCK_EMAIL_DELAY: Duration = Duration::from_secs(3);
 const INBOX_ENTITIES_MAX: usize = 10_000;
 /// The number of email ids that one instance stores.
 const NAMES_MAX: u64 = 10_000;
@@ -183,7 +185,7 @@ async fn notify(env: Arc<Environment>, copy: u32) {
     let service = Notifications::new(api, env.broker.broker(), post, SentLog::memory(NAMES_MAX), settings);
     let (_never, stop) = watch::channel(false);
     // The check of emails expects every one, whatever the limit for unconfirmed addresses.
-    service.unconfirmed_per_day(0).retry_settings(retry_settings).run(stop).await;
+    service.unconfirmed_per_day(0).lock_email_delay(LOCK_EMAIL_DELAY).retry_settings(retry_settings).run(stop).await;
 }
 
 async fn mirror(env: Arc<Environment>, copy: u32) {
