@@ -8,8 +8,8 @@ use rand::seq::IndexedRandom;
 
 use super::faults::{self, QUIET_MS};
 use super::{WorldKind, push};
-use crate::clients::walkers::generator::steps::TOPICS;
-use crate::clients::walkers::generator::world::HOUR_MS;
+use crate::generator::steps::TOPICS;
+use crate::generator::world::HOUR_MS;
 use crate::random::{magnitude, sometimes, stream};
 use crate::schedule::{
     BoxOffice, COPIES, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target, Trading, Walk,
@@ -309,7 +309,7 @@ fn restore(rng: &mut SmallRng, schedule: &mut Schedule) {
 /// Lets hours or days pass, which ends what waits that long. Or all clocks jump alike, by as much as a lone node follows.
 fn jump_clocks(rng: &mut SmallRng, schedule: &mut Schedule) {
     let at_ms = rng.random_range(QUIET_MS..schedule.duration_ms - 1_000);
-    if rng.random() {
+    if rng.random_ratio(2, 5) {
         let by_ms = magnitude(rng, HOUR_MS..=240 * HOUR_MS);
         return push(schedule, at_ms.max(schedule.duration_ms / 2), 1, FaultKind::TimePasses { by_ms });
     }
@@ -353,7 +353,7 @@ fn lost_charges(rng: &mut SmallRng, schedule: &mut Schedule) {
     (work.at_once_percent, work.redirected_percent) = (rng.random_range(20..=60), rng.random_range(20..=60));
     walk(rng, schedule, &["restores", "changed shows", "loose tickets"], 1);
     restore(rng, schedule);
-    if rng.random_ratio(1, 3) {
+    if rng.random() {
         jump_clocks(rng, schedule);
     }
 }

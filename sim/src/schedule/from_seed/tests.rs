@@ -29,10 +29,13 @@ fn a_seed_expands_to_the_longest_run() {
 
 #[test]
 fn restores_meet_clock_jumps_and_bank_transfers() {
-    let restores = || schedules(1_000).into_iter().filter(|it| it.has_fault("restore"));
+    let schedules = schedules(3_000);
+    let restores = || schedules.iter().filter(|it| it.has_fault("restore"));
     let jumps = |nodes| restores().filter(|it| it.nodes == nodes && it.has_fault("clock_jump")).count();
-    let transfers = restores().filter_map(|it| it.workload.walk).filter(|it| it.topics().contains(&"bank transfers"));
-    assert!([jumps(1), jumps(3), transfers.count()].iter().all(|seeds| *seeds >= 3));
+    let transfers =
+        restores().filter_map(|it| it.workload.walk.as_ref()).filter(|it| it.topics().contains(&"bank transfers"));
+    let counts = [jumps(1), jumps(3), transfers.count()];
+    assert!(counts.iter().all(|seeds| *seeds >= 3), "{counts:?}");
 }
 
 #[test]
