@@ -110,7 +110,6 @@ fn taking_rows_from_the_front_of_a_prefix_passes_each_deleted_one_once() {
 fn a_list_passes_the_deleted_rows_in_its_middle_once_between_two_flushes() {
     for table in [Table::TicketsAvailable, Table::TicketsByShow] {
         let (store, engine) = behind_an_unsold_ticket(table);
-        store.get(table, &[]).unwrap();
         engine.passed.store(0, Ordering::Relaxed);
         for _ in 0..SEARCHES {
             let page = store.range(table, &[], None, Order::Ascending, PAGE_ROWS_MAX + 1).unwrap();
