@@ -96,6 +96,17 @@ pub async fn restore_and_reconcile(world: &World, provider: Arc<dyn PaymentProvi
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_lost_charge_is_found_although_ledger_time_was_an_hour_ahead() {
+    let world = World::new(usual()).await;
+    let created_s = Some(world.signed(Service::Payments).now_s() - 3_600);
+    let provider = Arc::new(Scripted { created_s, ..Scripted::default() });
+    world.paid_with("tok_visa").await;
+    captured(&provider.bank, OrderId(lost_id()), PaymentId(lost_id())).await;
+    restore_and_reconcile(&world, provider).await;
+    assert_eq!(lost_charges(&world).await.len(), 1);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_reconciliation_leaves_known_and_new_charges_alone() {
     let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
     let (_, _, at_the_bank) = world.paid_with("tok_3ds").await;
