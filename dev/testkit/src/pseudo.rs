@@ -78,11 +78,14 @@ pub fn pdf_text(pdf: &[u8]) -> String {
     });
     let number = |hex: &str| u32::from_str_radix(hex.trim_matches(['<', '>']), 16).ok();
     let table = |stream: String| -> BTreeMap<u32, char> {
-        let pairs = stream.lines().filter_map(|line| line.split_once("> <"));
-        pairs.filter_map(|(code, is)| Some((number(code)?, char::from_u32(number(is)?)?))).collect()
+        let ranges = stream.lines().filter_map(|line| {
+            let [first, last, is] = line.split(' ').map(number).collect::<Option<Vec<_>>>()?[..] else { return None };
+            Some((first..=last).zip(char::from_u32(is)?..=char::MAX))
+        });
+        ranges.flatten().collect()
     };
     // The fonts are numbered in the order of their objects.
-    let tables: Vec<_> = inflated.filter(|text| text.contains("beginbfchar")).map(table).collect();
+    let tables: Vec<_> = inflated.filter(|text| text.contains("beginbfrange")).map(table).collect();
     let (mut text, mut table) = (String::new(), tables.first().expect("a table of characters"));
     for line in pdf.split(|byte| *byte == b'\n').filter_map(|line| std::str::from_utf8(line).ok()) {
         if let Some((font, _)) =

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, TextStr};
+use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Settings, TextStr};
 
 use crate::Code;
 use crate::shaping::{Drawing, Shaped};
@@ -37,6 +37,8 @@ pub(crate) struct Document {
     subsets: Vec<Subset>,
     /// The colour of text and rules on the last page.
     colour: Rgb,
+    /// The subset and the size of the last text on that page.
+    font: Option<(usize, f32)>,
     logo: Option<Logo>,
 }
 
@@ -63,6 +65,7 @@ impl Document {
     pub fn add_page(&mut self) {
         self.pages.push(Content::with_capacity(16 * 1_024));
         self.colour = BLACK;
+        self.font = None;
     }
 
     fn page(&mut self) -> &mut Content {
@@ -102,7 +105,11 @@ impl Document {
         });
         let (subset, page) = (&mut self.subsets[slot], self.pages.last_mut().expect("a page is added first"));
         let [x, y] = [left, PAGE_HEIGHT - baseline].map(|points| (points * 100.0).round() / 100.0);
-        page.begin_text().set_font(Name(font_name(slot).as_bytes()), size).next_line(x, y);
+        page.begin_text();
+        if self.font.replace((slot, size)) != Some((slot, size)) {
+            page.set_font(Name(font_name(slot).as_bytes()), size);
+        }
+        page.next_line(x, y);
         match shaped.drawing.get().filter(|drawing| subset.repeat(&drawing.additions)) {
             Some(drawing) => drop(page.op(&drawing.operations)),
             None => {
@@ -115,7 +122,7 @@ impl Document {
     }
 
     pub fn finish(self, title: &str) -> Result<Vec<u8>, PdfError> {
-        let mut pdf = Pdf::with_capacity(16 * 1_024 + 8 * 1_024 * self.pages.len());
+        let mut pdf = Pdf::with_settings_and_capacity(Settings { pretty: false }, (16 + 8 * self.pages.len()) * 1_024);
         pdf.catalog(CATALOG).pages(PAGE_TREE);
         pdf.document_info(INFO).title(TextStr(title));
         let font = |slot: usize| Ref::new(FIRST_FONT + subset::OBJECTS * slot as i32);

@@ -11,8 +11,8 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
 use lru::LruCache;
-use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, UnicodeCmap};
-use pdf_writer::{Chunk, Filter, Finish, Name, Rect, Ref, Str};
+use pdf_writer::types::{CidFontType, FontFlags, SystemInfo};
+use pdf_writer::{Chunk, Filter, Finish, Name, Rect, Ref, Settings, Str};
 use skrifa::charmap::Charmap;
 use skrifa::string::StringId;
 use skrifa::{FontRef, MetadataProvider, Tag};
@@ -131,7 +131,7 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
     let compact = FontRef::new(&file).ok().and_then(|font| Some(font.table_data(Tag::new(b"CFF "))?.as_bytes()));
     let metrics = &typeface.metrics;
     let name = subset_name(&typeface.font, &file);
-    let (name, mut chunk) = (Name(name.as_bytes()), Chunk::new());
+    let (name, mut chunk) = (Name(name.as_bytes()), Chunk::with_settings(Settings { pretty: false }));
     let thousandths = |units: f32| units * 1_000.0 / f32::from(metrics.units_per_em);
 
     let mut font = chunk.type0_font(first);
@@ -165,11 +165,8 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
     };
     font.finish();
 
-    let mut table = UnicodeCmap::new(Name(b"Custom"), IDENTITY);
-    for (code, (_, meaning)) in (0_u16..).zip(glyphs).filter(|(_, (_, meaning))| !meaning.is_empty()) {
-        table.pair_with_multiple(code, meaning.chars());
-    }
-    chunk.cmap(meanings, &deflated(&table.finish())).filter(Filter::FlateDecode);
+    let table = table_of(glyphs.iter().map(|(_, meaning)| meaning.as_str()));
+    chunk.cmap(meanings, &deflated(table.as_bytes())).filter(Filter::FlateDecode);
 
     let compressed = deflated(compact.unwrap_or(&file));
     let mut stream = chunk.stream(program, &compressed);
@@ -179,6 +176,30 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
     };
     stream.finish();
     Ok(chunk)
+}
+
+/// Returns the table from codes to their text (section 9.10.3). The library's has no ranges, and over twice the size.
+fn table_of<'a>(meanings: impl Iterator<Item = &'a str>) -> String {
+    let meanings = meanings.map(|meaning| Vec::from_iter(meaning.encode_utf16()));
+    let spelled: Vec<(u16, Vec<u16>)> = (0..=u16::MAX).zip(meanings).filter(|(_, text)| !text.is_empty()).collect();
+    // Within a range, only the last byte may change.
+    let follows = |one: u16, next: u16| !next.is_multiple_of(256) && next - 1 == one;
+    let runs = spelled.chunk_by(|one, next| {
+        follows(one.0, next.0) && matches!((&one.1[..], &next.1[..]), ([one], [next]) if follows(*one, *next))
+    });
+    let ranges = Vec::from_iter(runs.map(|run| {
+        let text = Vec::from_iter(run[0].1.iter().map(|unit| format!("{unit:04X}"))).concat();
+        format!("<{:04X}> <{:04X}> <{text}>\n", run[0].0, run[run.len() - 1].0)
+    }));
+    let blocks = ranges.chunks(100).map(|block| format!("{} beginbfrange\n{}endbfrange\n", block.len(), block.concat()));
+    format!(
+        "/CIDInit /ProcSet findresource begin\n12 dict begin\nbegincmap\n\
+         /CIDSystemInfo << /Registry (Adobe) /Ordering (UCS) /Supplement 0 >> def\n\
+         /CMapName /Adobe-Identity-UCS def\n/CMapType 2 def\n\
+         1 begincodespacerange\n<0000> <FFFF>\nendcodespacerange\n{}\
+         endcmap\nCMapName currentdict /CMap defineresource pop\nend\nend\n",
+        String::from_iter(blocks)
+    )
 }
 
 /// Returns the font's name after six capitals that tell its subsets apart (section 9.6.4).
@@ -210,5 +231,13 @@ mod tests {
         };
         assert!(Arc::ptr_eq(&embedded("Row 7, €20"), &embedded("Seat K, €35")));
         assert_ne!(embedded("€20").as_bytes(), embedded("£20").as_bytes());
+    }
+
+    #[test]
+    fn only_consecutive_codes_of_consecutive_characters_share_a_range() {
+        let table = table_of(["", "a", "b", "", "c", "ff", "fg", "\u{ff}", "\u{100}"].into_iter());
+        let ranges = "6 beginbfrange\n<0001> <0002> <0061>\n<0004> <0004> <0063>\n<0005> <0005> <00660066>\n\
+            <0006> <0006> <00660067>\n<0007> <0007> <00FF>\n<0008> <0008> <0100>\nendbfrange";
+        assert!(table.contains(ranges), "{table}");
     }
 }
