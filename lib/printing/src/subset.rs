@@ -191,7 +191,8 @@ fn table_of<'a>(meanings: impl Iterator<Item = &'a str>) -> String {
         let text = Vec::from_iter(run[0].1.iter().map(|unit| format!("{unit:04X}"))).concat();
         format!("<{:04X}> <{:04X}> <{text}>\n", run[0].0, run[run.len() - 1].0)
     }));
-    let blocks = ranges.chunks(100).map(|block| format!("{} beginbfrange\n{}endbfrange\n", block.len(), block.concat()));
+    let blocks =
+        ranges.chunks(100).map(|block| format!("{} beginbfrange\n{}endbfrange\n", block.len(), block.concat()));
     format!(
         "/CIDInit /ProcSet findresource begin\n12 dict begin\nbegincmap\n\
          /CIDSystemInfo << /Registry (Adobe) /Ordering (UCS) /Supplement 0 >> def\n\

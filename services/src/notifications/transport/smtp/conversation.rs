@@ -250,7 +250,7 @@ fn split_at_leading_dot(email: &[u8]) -> (&[u8], &[u8]) {
 
 #[cfg(test)]
 mod tests {
-    use tokio::io::AsyncReadExt as _;
+    use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, BufReader};
 
     use super::*;
 
@@ -278,6 +278,53 @@ mod tests {
             let server = Server::new(url, Duration::ZERO).expect("a server's URL");
             assert_eq!(matches!(server.encryption, Encryption::StartTls(_)), is_required, "{url}");
         }
+    }
+
+    #[tokio::test]
+    async fn smtps_encrypts_before_the_greeting_and_only_for_a_trusted_certificate() {
+        let signed = rcgen::generate_simple_self_signed(["127.0.0.1".to_string()]).expect("a certificate");
+        let (certificate, provider) = (signed.cert.der(), Arc::new(rustls::crypto::aws_lc_rs::default_provider()));
+        let key = signed.signing_key.serialize_der().try_into().expect("a key");
+        let config =
+            rustls::ServerConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
+        let config = config.expect("versions").with_no_client_auth().with_single_cert(vec![certificate.clone()], key);
+        let acceptor = tokio_rustls::TlsAcceptor::from(Arc::new(config.expect("the certificate's key")));
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let accept = async || acceptor.accept(listener.accept().await.expect("a connection").0).await;
+        let url = format!("smtps://user:secret@{}", listener.local_addr().expect("an address"));
+        let mut server = Server::new(&url, Duration::from_secs(600)).expect("a server's URL");
+        let address: lettre::Address = "a@example.org".parse().expect("an address");
+        let envelope = Envelope::new(Some(address.clone()), vec![address]).expect("a recipient");
+
+        let (checked, _) = futures_util::future::join(server.check(&envelope), accept()).await;
+        assert!(matches!(&checked, Err(DeliveryError::Refused(why)) if why.contains("SSL_CERT_FILE")), "{checked:?}");
+
+        let mut roots = RootCertStore::empty();
+        roots.add(certificate.clone()).expect("a root");
+        let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
+        let config = config.expect("versions").with_root_certificates(roots).with_no_client_auth();
+        server.encryption = Encryption::Implicit(Arc::new(config).into());
+        let replies = async {
+            let mut connection = BufReader::new(accept().await.expect("a handshake"));
+            for (reply, lines) in [
+                ("220 test", "EHLO example.org\r\n"),
+                ("250-test\r\n250 AUTH PLAIN", "AUTH PLAIN AHVzZXIAc2VjcmV0\r\n"),
+                ("235 ok", "MAIL FROM:<a@example.org>\r\n"),
+                ("250 ok", "RCPT TO:<a@example.org>\r\n"),
+                ("250 ok", "DATA\r\n"),
+                ("354 go on", "text\r\n.\r\n"),
+                ("250 taken", ""),
+            ] {
+                connection.write_all(format!("{reply}\r\n").as_bytes()).await.expect("a reply");
+                connection.flush().await.expect("a reply");
+                let mut read = String::new();
+                for _ in lines.lines() {
+                    connection.read_line(&mut read).await.expect("a line");
+                }
+                assert_eq!(read, lines);
+            }
+        };
+        assert_eq!(futures_util::future::join(server.send(&envelope, b"text\r\n", || ()), replies).await.0, Ok(()));
     }
 
     #[tokio::test]
