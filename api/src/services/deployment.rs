@@ -38,8 +38,8 @@ fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
         false => (deployment.unreconciled_from, 0),
     };
     // The backup is at least as new as its last payment.
-    let last = restored_from.map(|lineage| query::last_payments_upto(state, lineage, 1)).transpose()?;
-    let since_ms = last.map(|last| last.first().map_or(0, |(_, payment)| payment.created_ms).max(earliest_ms));
+    let last = restored_from.map(|lineage| query::last_payments_upto(state, lineage, RECENT_PAYMENTS)).transpose()?;
+    let since_ms = last.as_ref().map(|last| last.first().map_or(0, |(_, payment)| payment.created_ms).max(earliest_ms));
     Ok(Deployment {
         provider: deployment.provider.into(),
         payments_per_second: query::provider_rate(state)?,
@@ -49,7 +49,7 @@ fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
         shop_names: query::shop_names(state)?,
         restored_at: (deployment.restored_ms > 0).then_some(deployment.restored_ms / 1_000),
         unreconciled_since: since_ms.map(|since_ms| since_ms / 1_000),
-        last_intent_id: None,
+        last_intent_id: last.into_iter().flatten().find_map(|(_, payment)| payment.intent_id),
         has_payout_work: query::has_payout_work(state)?,
         has_payouts: query::has_payouts(state),
         has_lost_charges: !query::lost_charges_unsettled(state, None, 1)?.rows.is_empty(),

@@ -82,7 +82,7 @@ impl Search {
         let pass = self.pass.get_or_insert_with(|| Pass { begun_s: api.now_s(), cursor: None, has_open: false });
         let (page, names) = (provider.list(pass.cursor.as_deref()).await?, shop_names(api, deployment));
         let of_shop = page.iter().filter(|intent| intent.ledger.as_deref().is_some_and(|name| names.contains(&name)));
-        let (others, own): (Vec<_>, Vec<_>) = of_shop.partition(|intent| is_of_other_ledger(intent, deployment));
+        let (others, own): (Vec<_>, Vec<_>) = of_shop.partition(|intent| is_of_other_ledger(intent, deployment, pass.begun_s));
         pass.has_open |= list_unknown(api, provider, &others).await?;
 
         let is_before = |intent: &Intent, time_s: u64| intent.created_s.unwrap_or(0) + CLOCK_MARGIN_S < time_s;
@@ -101,9 +101,12 @@ impl Search {
     }
 }
 
-/// Returns whether a charge is of a later lineage, or of an earlier one that went on after this ledger was restored.
-fn is_of_other_ledger(intent: &Intent, deployment: &Deployment) -> bool {
-    let is_after_restore = deployment.restored_at.is_some_and(|restored_s| intent.created_s >= Some(restored_s));
+/// Returns whether a charge is of a later lineage, or of an earlier one that may have gone on after this ledger was
+/// restored.
+fn is_of_other_ledger(intent: &Intent, deployment: &Deployment, now_s: u64) -> bool {
+    // The time of the restore is ledger time, which can be ahead.
+    let since_s = deployment.restored_at.map(|restored_s| restored_s.min(now_s).saturating_sub(CLOCK_MARGIN_S));
+    let is_after_restore = since_s.is_some_and(|since_s| intent.created_s >= Some(since_s));
     let lineage = intent.payment.map_or(deployment.lineage, |payment| payment.0.lineage());
     lineage > deployment.lineage || lineage < deployment.lineage && is_after_restore
 }

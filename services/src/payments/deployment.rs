@@ -27,9 +27,6 @@ use crate::client::{RequestError, Signed};
 const PATH: &str = "/api/services/deployment";
 /// How long a response is reused. A payment of another lineage or provider ends that at once.
 const CACHE_TTL: Duration = Duration::from_secs(1);
-/// How far a backup's ledger time can be ahead of the provider's, in seconds: a lone node follows a step of its clock of
-/// up to `lone_step_ms_max`.
-const LEDGER_AHEAD_S_MAX: u64 = 3_600;
 
 /// The code of the error for a cluster that is too old.
 pub(super) const VERSION_TOO_LOW: &str = "version_too_low";
@@ -139,8 +136,7 @@ impl Gate {
     /// Returns the time from which this instance still has to compare charges.
     pub fn unreconciled_since(&self, deployment: &Deployment) -> Option<u64> {
         let is_done = self.reconciled.load(Ordering::Relaxed) == deployment.lineage;
-        let since_s = deployment.unreconciled_since.filter(|_| !is_done && !at_work(Bug::SkipReconciliation))?;
-        Some(since_s.saturating_sub(LEDGER_AHEAD_S_MAX))
+        deployment.unreconciled_since.filter(|_| !is_done && !at_work(Bug::SkipReconciliation))
     }
 
     /// Records that the provider's charges were compared with the ledger of this deployment.

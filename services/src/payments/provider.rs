@@ -16,8 +16,9 @@ pub use holdfast_events::wire::payments::deployment::ProviderKind;
 
 pub use super::refund_tag::RefundTag;
 
-/// Allows for the difference between ledger time and the provider's clock, in seconds.
-pub(super) const CLOCK_MARGIN_S: u64 = 15 * 60;
+/// How far ledger time or the service's clock may be ahead of the provider's clock, in seconds. It exceeds the hour by
+/// which a lone node follows a step of its clock.
+pub(super) const CLOCK_MARGIN_S: u64 = 75 * 60;
 
 /// Returns whether a token comes from a form that has offered the order's methods. Any other token is a card's.
 pub fn is_confirmation_token(token: &str) -> bool {

@@ -64,9 +64,10 @@ impl<'a> Recovery<'a> {
         Recovery { api, provider, lineage, cursor: None, resolved: BTreeSet::new(), differences: 0 }
     }
 
-    /// Resolves the lost charges since `since_s`.
-    pub async fn run(&mut self, deployment: &Deployment, since_s: u64) -> Result<(), ReconcileError> {
-        let since_s = since_s.min(self.oldest_without_charge().await?).saturating_sub(CLOCK_MARGIN_S);
+    /// Resolves the lost charges since `since_s`, and returns the earlier time from which it has read them.
+    pub async fn run(&mut self, deployment: &Deployment, since_s: u64) -> Result<u64, ReconcileError> {
+        let last_charge_s = self.last_charge_s(deployment).await?.unwrap_or(since_s);
+        let since_s = since_s.min(last_charge_s).min(self.oldest_without_charge().await?).saturating_sub(CLOCK_MARGIN_S);
         let names = shop_names(self.api, deployment);
         loop {
             // The newest come first.
@@ -86,7 +87,17 @@ impl<'a> Recovery<'a> {
             differences = self.differences,
             "recent charges were compared with the restored ledger"
         );
-        Ok(())
+        Ok(since_s)
+    }
+
+    /// Returns the provider's time of the backup's last charge. Ledger time can be ahead of that by any amount.
+    async fn last_charge_s(&self, deployment: &Deployment) -> Result<Option<u64>, ProviderError> {
+        let Some(intent_id) = &deployment.last_intent_id else { return Ok(None) };
+        match self.provider.inspect(intent_id).await {
+            Err(error @ ProviderError::Unreachable(_)) => Err(error),
+            // An earlier provider of the shop may have made it.
+            found => Ok(found.ok().and_then(|intent| intent.created_s)),
+        }
     }
 
     /// Resolves a charge that the ledger has in transit, if its bank has decided.

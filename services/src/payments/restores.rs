@@ -116,7 +116,7 @@ impl<'a> RestoreWatch<'a> {
             metrics::gauge!("holdfast_payments_reconciling").set(1);
             let resumed = recovery.take().filter(|recovery| recovery.lineage == deployment.lineage);
             let started = resumed.unwrap_or_else(|| Recovery::new(self.api, self.provider, deployment.lineage));
-            recovery.insert(started).run(&deployment, since_s).await?;
+            let since_s = recovery.insert(started).run(&deployment, since_s).await?;
             self.find_forgotten_payouts(&deployment, since_s).await?;
             self.gate.record_reconciled(&deployment).await?;
             self.reconciled_since.send_replace(since_s);

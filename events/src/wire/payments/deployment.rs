@@ -48,7 +48,7 @@ pub struct Deployment {
     pub restored_at: Option<u64>,
     /// After a restore: the time from which the ledger may lack charges, in seconds since the Unix epoch.
     pub unreconciled_since: Option<u64>,
-    /// Always absent.
+    /// After a restore: the backup's last charge. The provider's time of it holds even if ledger time was ahead.
     pub last_intent_id: Option<String>,
     /// Whether `GET /api/services/payouts` has anything to do.
     pub has_payout_work: bool,

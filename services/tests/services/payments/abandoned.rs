@@ -55,11 +55,12 @@ async fn they_are_listed_and_only_an_operator_refunds_them() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_restored_ledger_lists_what_the_former_one_has_charged_since() {
+async fn a_restored_ledger_lists_what_the_former_one_has_charged_since_although_ledger_time_is_ahead() {
     let world = World::new(usual()).await;
     world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     world.as_system(Command::RecordReconciled { lineage: 1 }).await;
-    let provider = account(&world, world.shop_name());
+    let provider = Arc::into_inner(account(&world, world.shop_name())).unwrap();
+    let provider = Arc::new(Scripted { created_s: provider.created_s.map(|now_s| now_s - 3_600), ..provider });
     let paid = captured(&provider.bank, OrderId(id(0, 0)), PaymentId(id(0, 0))).await;
     world.start(provider);
     sleep(WHILE).await;

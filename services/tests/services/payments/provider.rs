@@ -117,7 +117,7 @@ pub struct Scripted {
     pub earlier_refund: Option<ProviderRefund>,
     /// The name of the ledger that all listed charges carry.
     pub ledger: Option<String>,
-    /// The time of creation that all listed charges have, in seconds since the Unix epoch.
+    /// The time of creation that all charges have, in seconds since the Unix epoch.
     pub created_s: Option<u64>,
     pub script: Script,
 }
@@ -249,7 +249,7 @@ impl PaymentProvider for Scripted {
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
-        self.bank.inspect(intent_id)
+        self.bank.inspect(intent_id).map_ok(|intent| Intent { created_s: self.created_s, ..intent }).boxed()
     }
 
     fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>> {

@@ -96,14 +96,19 @@ pub async fn restore_and_reconcile(world: &World, provider: Arc<dyn PaymentProvi
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_lost_charge_is_found_although_ledger_time_was_an_hour_ahead() {
-    let world = World::new(usual()).await;
-    let created_s = Some(world.signed(Service::Payments).now_s() - 3_600);
-    let provider = Arc::new(Scripted { created_s, ..Scripted::default() });
-    world.paid_with("tok_visa").await;
-    captured(&provider.bank, OrderId(lost_id()), PaymentId(lost_id())).await;
-    restore_and_reconcile(&world, provider).await;
-    assert_eq!(lost_charges(&world).await.len(), 1);
+async fn a_lost_charge_is_found_although_ledger_time_was_ahead() {
+    for (ahead_s, backup_has_charge) in [(3_600, false), (30 * 86_400, true)] {
+        let world = World::new(usual()).await;
+        let created_s = Some(world.signed(Service::Payments).now_s() - ahead_s);
+        let provider = Arc::new(Scripted { created_s, ..Scripted::default() });
+        let (_, _, payment) = world.paid_with("tok_visa").await;
+        if backup_has_charge {
+            world.saga(provider.clone()).drive(payment.parse().unwrap()).await;
+        }
+        captured(&provider.bank, OrderId(lost_id()), PaymentId(lost_id())).await;
+        restore_and_reconcile(&world, provider).await;
+        assert_eq!(lost_charges(&world).await.len(), 1, "{ahead_s} s ahead");
+    }
 }
 
 #[tokio::test(start_paused = true)]
