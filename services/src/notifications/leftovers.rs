@@ -3,6 +3,9 @@
 //! A restored ledger's stream begins with its first new event. The earlier ones are in its outbox, and its record of
 //! the progress shows which of them are done. The others are sent to their consumer alone, like replayed dead letters.
 //! So all instances share them, and they are retried like any event.
+//!
+//! An instance may acknowledge one without recording it: it crashes before its report, or has not yet heard of the
+//! restore. So the broker's acknowledgement floor counts too, or the next start would send the event again.
 
 use std::convert::Infallible;
 use std::time::Duration;
@@ -50,8 +53,8 @@ struct Position {
 
 /// The events that the broker has to keep until they are done.
 struct Sent {
-    first: u64,
-    last: u64,
+    /// Their numbers in the outbox.
+    events: Vec<u64>,
     /// The last one's id, and its number at the broker.
     id: String,
     stored: u64,
@@ -78,7 +81,7 @@ impl<F: Fn(&Envelope) -> bool> Leftovers<F> {
             if position.lineage != lineage {
                 position = Position { lineage, ..Position::default() };
             }
-            position.sent.take_if(|sent| done.covers(sent.first, sent.last));
+            position.sent.take_if(|sent| sent.events.iter().all(|seq| done.covers(*seq, *seq)));
             if position.is_complete && position.sent.is_none() {
                 continue;
             }
@@ -96,10 +99,14 @@ impl<F: Fn(&Envelope) -> bool> Leftovers<F> {
     async fn advance(&self, position: &mut Position, done: &Progress) -> Result<(), Error> {
         let connection = self.broker.connect().await?;
         connection.ensure(&StreamSettings::dead()).await?;
-        if let Some(Sent { id, stored, .. }) = &position.sent {
+        if let Some(Sent { events, id, stored }) = &position.sent {
+            // The floor is read first, so that it is not that of a broker which has lost the events.
+            let (name, consumers) = (durable(self.tracker.consumer), connection.consumers(DEAD_STREAM).await?);
             let kept = connection.message(DEAD_STREAM, *stored).await?;
             if kept.is_none_or(|kept| kept.message.header(CE_ID) != Some(id.as_str())) {
                 *position = Position { lineage: position.lineage, ..Position::default() };
+            } else if consumers.iter().any(|it| it.name == name && it.ack_floor >= *stored) {
+                events.iter().for_each(|seq| self.tracker.skip(position.lineage, *seq));
             }
         }
         while !position.is_complete {
@@ -149,8 +156,9 @@ impl<F: Fn(&Envelope) -> bool> Leftovers<F> {
         // The broker drops the copies of the other instances.
         message.headers.push(("Nats-Msg-Id".into(), format!("{consumer}:{id}")));
         let stored = dead::redo(connection, &consumer, message).await?;
-        position.sent =
-            Some(Sent { first: position.sent.as_ref().map_or(seq, |sent| sent.first), last: seq, id, stored });
+        let mut events = position.sent.take().map(|sent| sent.events).unwrap_or_default();
+        events.push(seq);
+        position.sent = Some(Sent { events, id, stored });
         Ok(())
     }
 }

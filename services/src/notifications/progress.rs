@@ -238,7 +238,7 @@ impl Tracker {
         Some((lineage, state.known.get(&self.consumer).cloned().unwrap_or_default()))
     }
 
-    /// Records that an event of the ledger at `lineage` needs no work.
+    /// Records that an event of the ledger at `lineage` needs no more work.
     pub(super) fn skip(&self, lineage: u16, seq: u64) {
         let mut state = self.store.state();
         if state.lineage() == Some(lineage) {

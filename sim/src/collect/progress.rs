@@ -127,9 +127,7 @@ fn undelivered(state: &State<StateStore>, world: &World) -> Result<Option<String
     let progress = query::progress(state)?;
     let open = |(consumer, durable): (ConsumerId, &str)| {
         let is_recorded = |seq| progress.iter().any(|(it, done)| *it == consumer && done.covers(seq, seq));
-        // An instance that has not yet heard of the restore finishes an event without recording that.
-        let replayed = world.env.broker.finished_replays(durable);
-        let seq = (first.max(1)..=restored).find(|seq| !is_recorded(*seq) && !replayed.contains(seq))?;
+        let seq = (first.max(1)..=restored).find(|seq| !is_recorded(*seq))?;
         Some(format!("{durable} has not finished event {seq}, which is from before the restore"))
     };
     Ok([(ConsumerId::Emails, "notifications"), (ConsumerId::Notices, "notifications-notices")]

@@ -6,13 +6,12 @@
 //!
 //! The broker itself takes no time. A late publish is one of its faults.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_events::broker::{BrokerError, DEAD_STREAM, SharedBroker, Stored, ledger_stream};
 use holdfast_events::memory::{Faults, Image, Memory};
-use holdfast_events::wire::header;
 use parking_lot::Mutex;
 
 use crate::random::number;
@@ -141,16 +140,6 @@ impl SimBroker {
     /// Returns the number of the last message that the stream of a lineage lacks at its beginning.
     pub fn before_first(&self, lineage: u16) -> u64 {
         self.messages(lineage).first().map_or(self.published(lineage), |first| first.seq - 1)
-    }
-
-    /// Returns the numbers of the events that were sent to this consumer alone, once it has acknowledged them all.
-    pub fn finished_replays(&self, durable: &str) -> BTreeSet<u64> {
-        if self.broker.unacknowledged(DEAD_STREAM, durable) > 0 {
-            return BTreeSet::new();
-        }
-        let (subject, all) = (format!("redo.v1.{durable}"), self.broker.messages(DEAD_STREAM));
-        let own = all.iter().filter(|stored| stored.message.subject == subject);
-        own.filter_map(|stored| stored.message.header(header::SEQ)?.parse().ok()).collect()
     }
 
     /// Describes each event that a consumer has given up.

@@ -1,5 +1,6 @@
 //! The ledger's record decides which events are skipped.
 
+use holdfast_events::broker::DEAD_STREAM;
 use holdfast_ledger::command::Command;
 use holdfast_services::payments::sandbox::Sandbox;
 use tokio::time::sleep;
@@ -113,6 +114,23 @@ async fn a_restored_ledger_sends_the_emails_that_waited_once_and_no_others() {
     tokio::join!(serve(), serve(), mishap);
     empty_broker().await;
     serve().await;
-    let confirmed: Vec<_> = post.sent.names().into_iter().filter(|name| name.starts_with("confirmed")).collect();
-    assert!(confirmed.len() == 1 && confirmed[0].contains(&waiting), "{confirmed:?}");
+    let confirmed = || post.sent.names().into_iter().filter(|name| name.starts_with("confirmed")).collect::<Vec<_>>();
+    assert!(confirmed().len() == 1 && confirmed()[0].contains(&waiting), "{:?}", confirmed());
+
+    // An instance crashes between its acknowledgement and its report.
+    sell().await;
+    world.as_system(Command::RaiseLineage { lineage: 2 }).await;
+    let is_acknowledged = async {
+        while confirmed().len() < 2 || broker.unacknowledged(DEAD_STREAM, "notifications") > 0 {
+            sleep(Duration::from_millis(100)).await;
+        }
+    };
+    tokio::select! {
+        () = serve() => panic!("the email that waited was not sent"),
+        () = is_acknowledged => {}
+    }
+    serve().await;
+    empty_broker().await;
+    serve().await;
+    assert_eq!(confirmed().len(), 2, "{:?}", confirmed());
 }
