@@ -95,7 +95,7 @@ pub const CHECKS: &[Check] = &[
     safety("purchases", sales::purchases, MONEY, |it| it.has("pay")),
     safety("sold once", sales::sold_once, MONEY, |it| it.has("order:completed")),
     safety("charges", charges::charges, MONEY, |it| !it.charges.is_empty()),
-    modelled(safety("authorisations", inside::authorizations, MONEY, |it| it.has("order:reinstated"))),
+    safety("authorisations", inside::authorizations, MONEY, |it| it.has("order:reinstated")),
     modelled(safety("at most once", sales::at_most_once, CLUSTER, |it| {
         it.answered().any(|(_, answer)| answer.replayed)
     })),

@@ -122,6 +122,7 @@ impl Witnessed {
             places: Vec::new(),
             lists: self.lists(state)?,
             expired: Vec::new(),
+            changed: changed_orders(applied, state)?,
         };
         for event in last_events(state, applied.events)? {
             match event.body {
@@ -130,6 +131,10 @@ impl Witnessed {
                     note_order(state, &event, &mut entry.lists)?;
                 }
                 EventBody::Order { user, reason: Some(CancelReason::Expired), .. } => entry.expired.push(user),
+                // A later command of the entry may have shown a change, or taken it back.
+                EventBody::Order { .. } if event.event_type == EventType::OrderUpdated && batch.commands.len() > 1 => {
+                    entry.changed.push(OrderId(event.entity));
+                }
                 _ => {}
             }
         }
@@ -163,6 +168,20 @@ impl Witnessed {
 fn commands_of(Payload(bytes): &Payload) -> impl Iterator<Item = (u128, Submitted)> + use<> {
     let batch: Batch = readable().read(bytes).expect("a node writes only entries that this build can read");
     batch.commands.into_iter().map(|submitted| (xxh3_128(&codec::encode(&submitted)), submitted))
+}
+
+/// Returns the locked orders of an entry's payments that have a change which their buyer has not seen.
+fn changed_orders(applied: &Applied, state: &State<StateStore>) -> Result<Vec<OrderId>, StoreError> {
+    let mut changed = Vec::new();
+    for outcome in &applied.outcomes {
+        if let Ok(Reply::Payment { order: id, .. }) = outcome.settled
+            && let Some(order) = query::order(state, id)?.filter(|order| order.status.holds_tickets())
+            && !query::unseen_changes(state, &query::OrderRows::read(state, id, &order)?)?.is_empty()
+        {
+            changed.push(id);
+        }
+    }
+    Ok(changed)
 }
 
 fn last_events(state: &State<StateStore>, count: u32) -> Result<Vec<Event>, StoreError> {

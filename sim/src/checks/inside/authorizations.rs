@@ -8,13 +8,17 @@ use crate::checks::evidence::{Evidence, Row, Stage, Subject};
 use crate::clients::request::Request;
 
 /// Checks that the entry of an authorisation leaves no order locked, and reinstates an expired one whose tickets nobody
-/// has touched. A seat or a show that may have moved excuses both.
+/// has touched. A seat or a show that may have moved excuses both. Walkers have no calls that show a move, so in their runs
+/// the order's own record of it counts.
 pub fn authorizations(evidence: &Evidence) -> Vec<String> {
     let moved: Vec<&str> =
         evidence.calls.iter().chain(&evidence.lost).filter_map(|call| call.request.moves()).collect();
     let has_moved = |ticket: &String| moved.iter().any(|moved| evidence.shows.is_part_of(ticket, moved));
     let mut wrong = Vec::new();
-    for (order, index) in authorized(evidence) {
+    for (order, index, is_changed) in authorized(evidence) {
+        if is_changed && evidence.has_walkers() {
+            continue;
+        }
         let last = evidence
             .events
             .rows
@@ -31,14 +35,14 @@ pub fn authorizations(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Returns the order and the log index of each authorisation.
-fn authorized(evidence: &Evidence) -> impl Iterator<Item = (String, u64)> {
-    let decisions = final_log(evidence).flat_map(|entry| &entry.decisions);
-    decisions.filter_map(|(submitted, outcome)| match (&submitted.command, &outcome.settled) {
+/// Returns the order and the log index of each authorisation, and whether the order had changed.
+fn authorized(evidence: &Evidence) -> impl Iterator<Item = (String, u64, bool)> {
+    let decisions = final_log(evidence).flat_map(|entry| entry.decisions.iter().map(move |decision| (entry, decision)));
+    decisions.filter_map(|(entry, (submitted, outcome))| match (&submitted.command, &outcome.settled) {
         (
             Command::RecordAuthorized { .. } | Command::RecordAuthorizedCharge { .. },
             Ok(Reply::Payment { order, .. }),
-        ) => Some((order.to_string(), outcome.decided_at)),
+        ) => Some((order.to_string(), outcome.decided_at, entry.changed.contains(order))),
         _ => None,
     })
 }

@@ -53,6 +53,8 @@ pub struct Committed {
     pub lists: BTreeMap<CategoryId, WaitingList>,
     /// The users whose locks have expired in the entry.
     pub expired: Vec<UserId>,
+    /// The orders of the entry's payments that have a change which their buyer has not seen, and those that it updates.
+    pub changed: Vec<OrderId>,
 }
 
 /// The waiting list of a category, after an entry.
