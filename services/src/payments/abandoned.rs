@@ -82,7 +82,8 @@ impl Search {
         let pass = self.pass.get_or_insert_with(|| Pass { begun_s: api.now_s(), cursor: None, has_open: false });
         let (page, names) = (provider.list(pass.cursor.as_deref()).await?, shop_names(api, deployment));
         let of_shop = page.iter().filter(|intent| intent.ledger.as_deref().is_some_and(|name| names.contains(&name)));
-        let (others, own): (Vec<_>, Vec<_>) = of_shop.partition(|intent| is_of_other_ledger(intent, deployment, pass.begun_s));
+        let (others, own): (Vec<_>, Vec<_>) =
+            of_shop.partition(|intent| is_of_other_ledger(intent, deployment, pass.begun_s));
         pass.has_open |= list_unknown(api, provider, &others).await?;
 
         let is_before = |intent: &Intent, time_s: u64| intent.created_s.unwrap_or(0) + CLOCK_MARGIN_S < time_s;

@@ -67,7 +67,8 @@ impl<'a> Recovery<'a> {
     /// Resolves the lost charges since `since_s`, and returns the earlier time from which it has read them.
     pub async fn run(&mut self, deployment: &Deployment, since_s: u64) -> Result<u64, ReconcileError> {
         let last_charge_s = self.last_charge_s(deployment).await?.unwrap_or(since_s);
-        let since_s = since_s.min(last_charge_s).min(self.oldest_without_charge().await?).saturating_sub(CLOCK_MARGIN_S);
+        let since_s =
+            since_s.min(last_charge_s).min(self.oldest_without_charge().await?).saturating_sub(CLOCK_MARGIN_S);
         let names = shop_names(self.api, deployment);
         loop {
             // The newest come first.

@@ -38,7 +38,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Typed, payouts),
     (Group::Typed, cancellation),
     (Group::Walks, any_topics),
-    (Group::Walks, any_topics),
+    (Group::Walks, balances),
     (Group::Typed, operators),
     (Group::Walks, lost_charges),
     (Group::Typed, waiting_lists),
@@ -322,7 +322,7 @@ fn jump_clocks(rng: &mut SmallRng, schedule: &mut Schedule) {
 }
 
 fn any_topics(rng: &mut SmallRng, schedule: &mut Schedule) {
-    walk(rng, schedule, &[], 5);
+    walk(rng, schedule, &[], 9);
     if rng.random_ratio(1, 4) {
         restore(rng, schedule);
     }
@@ -339,6 +339,12 @@ fn bank_transfers(rng: &mut SmallRng, schedule: &mut Schedule) {
     if rng.random() {
         jump_clocks(rng, schedule);
     }
+}
+
+/// An operator works through the balances of sellers, whose accounts take seconds.
+fn balances(rng: &mut SmallRng, schedule: &mut Schedule) {
+    walk(rng, schedule, &["payouts", "refunds"], 2);
+    schedule.duration_ms = schedule.duration_ms.max(12_000);
 }
 
 /// An operator works through the refunds and captures that have failed.
