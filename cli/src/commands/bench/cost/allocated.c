@@ -37,6 +37,11 @@ __attribute__((constructor)) static void map_the_counters(void) {
     }
 
 // Rust's code allocates through mimalloc, which is a part of the program, and RocksDB through libc.so*.
+COUNT(NONE, mi_wmalloc_small, first * sizeof(size_t))
+COUNT(NONE, mi_wzalloc_small, first * sizeof(size_t))
+COUNT(NONE, mi_malloc, first)
+COUNT(NONE, mi_zalloc, first)
+COUNT(NONE, mi_realloc, second)
 COUNT(NONE, mi_malloc_aligned, first)
 COUNT(NONE, mi_zalloc_aligned, first)
 COUNT(NONE, mi_realloc_aligned, second)
