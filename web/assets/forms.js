@@ -55,11 +55,12 @@ function showUnsent(form, page) {
  * @param {DOMStringMap} map
  * @param {() => void} rest Ends the form's busy state.
  */
-async function race(form, { plan = "", own = "" }, rest) {
+async function race(form, { plan = "", own = "", free = "" }, rest) {
   const body = new URLSearchParams(/** @type {any} */ (new FormData(form)));
   body.set("plan", plan);
   const request = { method: "POST", body, headers: { accept: "text/html" }, signal: AbortSignal.timeout?.(ANSWER_MS_MAX) };
-  const answer = await fetch(form.action, request).catch(() => null);
+  // The poll's query names the part of the plan.
+  const answer = await fetch(new URL(new URL(free, form.action).search, form.action), request).catch(() => null);
   const text = await answer?.text().catch(() => undefined);
   const changes = text && answer?.ok && answer.headers.get("content-type") === "application/json" ? JSON.parse(text) : null;
   const next = answer?.redirected ? answer.url : changes?.next;

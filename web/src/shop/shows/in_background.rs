@@ -2,11 +2,14 @@
 //! only the seats that have changed. The script shows them as it shows those of a poll.
 
 use axum::Json;
+use axum::extract::Query;
 use axum::response::{IntoResponse, Response};
-use http::{StatusCode, header};
+use http::{StatusCode, Uri, header};
 use serde_json::json;
 
-use super::map::SeatMap;
+use super::loss::{Loss, Suggestion};
+use super::plan_cache::{PlanCache, Seating};
+use super::view::View;
 use crate::ui::chrome::Chrome;
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::visit::Visit;
@@ -29,11 +32,17 @@ pub fn without_redirect(response: Response) -> Response {
     (parts, Json(body)).into_response()
 }
 
-/// Returns what differs on a loser's `map`, unless their page has other seats.
-pub fn changes(visit: &Visit, form: &Form, map: &SeatMap, alert: &str) -> Option<Response> {
-    let part = map.part().filter(|part| map.is_open && part.fingerprint == form.get(PLAN))?;
+/// Returns what differs on a loser's map of the show `id`, unless their page has other seats. Like a poll, it needs
+/// only the cached plan.
+pub async fn changes(visit: &Visit, id: &str, uri: &Uri, form: &Form, loss: &Loss) -> Option<Response> {
+    let show = id.parse().ok().filter(|_| is_sent(form))?;
+    let Query(view) = Query::<View>::try_from_uri(uri).unwrap_or_default();
+    let cache = visit.pages.cache::<PlanCache>();
+    let mut plan = cache.plan(&visit.public_api(), Seating::Show(show), view.section.as_deref()).await.ok()?;
+    let Suggestion { ticked, alert } = loss.in_cached(visit, (show, &view), &mut plan).await.ok()?;
+    let part = plan.parts.get(view.part).filter(|part| part.fingerprint == form.get(PLAN))?;
     // The visitor may have become a guest, whose session has another token.
     let token = (!visit.is_anonymous()).then(|| Chrome::new(visit, "home").token().to_string());
-    let changes = json!({ "alert": alert, "free": part.free, "ticked": map.ticked, "key": fresh_key(), "csrf": token });
+    let changes = json!({ "alert": alert, "free": part.free, "ticked": ticked, "key": fresh_key(), "csrf": token });
     Some(Json(changes).into_response())
 }

@@ -14,6 +14,7 @@ mod kept;
 pub mod kinds;
 pub mod legend;
 pub mod live;
+mod loss;
 pub mod map;
 pub mod map_preview;
 pub mod month;

@@ -4,7 +4,6 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::{IntoResponse, Response};
 use holdfast_language::t;
-use holdfast_model::labels::seats_label;
 use http::request::Parts;
 use http::{StatusCode, Uri};
 
@@ -13,6 +12,7 @@ use super::groups::lines_of;
 use super::in_background;
 use super::kept::KeptChoice;
 use super::kinds::{Kind, NAMED, SEEN_DISCOUNT, STANDARD, check_discount, quantity_of, standing_parties};
+use super::loss::Loss;
 use super::map::SeatMap;
 use super::offer::Offer;
 use super::plan_cache::PlanCache;
@@ -63,18 +63,6 @@ impl SeatMapPage {
 
     fn count(&self, offer: &Offer, kind: &Kind) -> usize {
         self.form_state.value(&kind.field).parse().unwrap_or(0).min(self.most(offer, kind))
-    }
-
-    /// Ticks the seats that are nearest to the ticked ones, of which `lost` is taken. Returns the message that says so.
-    fn replace_lost(&mut self, lost: &str) -> String {
-        let Some(block) = self.map.part().and_then(|part| part.nearest(&self.map.ticked, lost)) else {
-            self.map.ticked.retain(|ticket| ticket != lost);
-            return t!("event-another-buyer-faster-nothing").into();
-        };
-        let labels: Vec<&str> = block.seats.iter().map(|seat| seat.label.as_str()).collect();
-        let place = seats_label(&block.segment.section, &block.segment.row, &labels);
-        self.map.ticked = block.seats.iter().map(|seat| seat.ticket_id.clone()).collect();
-        t!("event-another-buyer-faster-nothing-held", place)
     }
 }
 
@@ -199,6 +187,10 @@ async fn lock(visit: &Visit, id: &str, form: &Form, seats: &str) -> Result<Respo
 async fn rejected(visit: &Visit, id: &str, uri: &Uri, form: &Form, error: PageError) -> Result<Response, PageError> {
     let lost = error.member("ticketId").unwrap_or_default();
     let is_lost = ["ticket_reserved", "ticket_sold", "ticket_withdrawn"].contains(&error.code());
+    let loss = Loss { wanted: ticked(form), lost };
+    if is_lost && let Some(changes) = in_background::changes(visit, id, uri, form, &loss).await {
+        return Ok(changes);
+    }
     let mut shown = match page_of(visit, id, uri).await {
         // The last seats of an open show are gone, and its map with them.
         Err(missing) if is_lost && missing.status == StatusCode::NOT_FOUND => {
@@ -208,20 +200,13 @@ async fn rejected(visit: &Visit, id: &str, uri: &Uri, form: &Form, error: PageEr
     };
     shown.map.ticked = ticked(form);
     shown.alert = if is_lost {
-        let mut alert = shown.replace_lost(&lost);
-        // The losers of a race share one plan, for as long as its suggestion is free.
-        if shown.map.is_outdated(visit, &lost) {
-            shown.map.refresh(visit, &shown.show).await?;
-            shown.map.ticked = ticked(form);
-            alert = shown.replace_lost(&lost);
-        }
-        if let Some(changes) = in_background::changes(visit, form, &shown.map, &alert) {
-            return Ok(changes);
-        }
-        alert
+        let suggestion = shown.map.suggest(visit, &shown.show, &loss).await?;
+        shown.map.ticked = suggestion.ticked;
+        suggestion.alert
     } else if error.code() == "split_not_allowed" {
         // Every rule allows all free tickets of its listing.
-        shown.map.ticked.extend(Listing::read(&visit.api, &lost).await?.free().into_iter().map(|ticket| ticket.id));
+        let listing = Listing::read(&visit.api, &loss.lost).await?;
+        shown.map.ticked.extend(listing.free().into_iter().map(|ticket| ticket.id));
         format!("{} {}", refusal_message(&error), t!("listing-others-are-ticked"))
     } else if error.code() == "price_not_available" && !shown.code.problem.is_empty() {
         shown.code.problem.into()

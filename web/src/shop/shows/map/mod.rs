@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use askama::Template;
-use holdfast_api::for_pages::contested;
 use holdfast_language::t;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_model::seat_maps::{MapView, VenuePictureView};
@@ -16,6 +15,7 @@ use holdfast_model::seat_maps::{MapView, VenuePictureView};
 use super::drawing::{Drawing, Drawings};
 use super::groups::price_minor;
 use super::legend::{Legend, Swatch};
+use super::loss::{Loss, Suggestion};
 use super::open_plan::NumberedSeats;
 use super::overview::{Overview, SECTIONS_MAX, in_list_order};
 use super::plan::{Part, Plan};
@@ -240,24 +240,12 @@ impl SeatMap {
         self.part().is_some() || self.staff.is_none() && !self.elsewhere.is_empty()
     }
 
-    /// Returns whether the map shows the seat `lost` as free, or a ticked seat that is taken.
-    pub fn is_outdated(&self, visit: &Visit, lost: &str) -> bool {
-        let seats = self.part().into_iter().flat_map(Part::blocks).flat_map(|block| block.seats);
-        let free: Vec<&String> = seats.filter(|seat| seat.free).map(|seat| &seat.ticket_id).collect();
-        let ticked =
-            self.ticked.iter().take(ORDER_TICKETS_MAX).filter(|id| free.contains(id)).filter_map(|id| id.parse().ok());
-        free.iter().any(|id| *id == lost) || contested::is_any_taken(&visit.pages.app, &ticked.collect::<Vec<_>>())
-    }
-
-    /// Reads the seats of an organised show again for all visitors, unless they are more than this page shows.
-    pub async fn refresh(&mut self, visit: &Visit, show: &Show) -> Result<(), PageError> {
-        if show.is_organised() && !show.is_draft() && self.plan.as_ref().is_some_and(|plan| plan.parts.len() == 1) {
-            let cache = visit.pages.cache::<PlanCache>();
-            self.plan = Some(
-                cache.fresh_plan(&visit.public_api(), Seating::Show(show.id), self.view.section.as_deref()).await?,
-            );
+    /// Returns the seats that this map of a show offers to a buyer who has lost theirs.
+    pub async fn suggest(&mut self, visit: &Visit, show: &Show, loss: &Loss) -> Result<Suggestion, PageError> {
+        match &mut self.plan {
+            Some(plan) if self.is_live => loss.in_cached(visit, (show.id, &self.view), plan).await,
+            _ => Ok(loss.suggestion(self.part())),
         }
-        Ok(())
     }
 
     fn has_drawing(&self) -> bool {
