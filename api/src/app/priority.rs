@@ -8,13 +8,15 @@
 //! The more payments wait, the fewer new orders run. Otherwise buyers would get locks faster than their payments
 //! complete, and the queue would form behind the payment form instead of in front of it.
 //!
+//! A lock on the pages takes milliseconds, so new reads wait for its end, up to a short limit.
+//!
 //! If the CPU is not the bottleneck, requests are short and the limits are rarely reached.
 
 use std::pin::pin;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
+use tokio::sync::{Mutex, Semaphore, SemaphorePermit, watch};
 use tokio::time::{Instant, timeout};
 
 use super::arrivals::Arrival;
@@ -30,13 +32,17 @@ const WRITE_LEASE: Duration = Duration::from_millis(100);
 /// With more reads in flight, they are limited even without a payment. Otherwise the first payments of an on-sale would
 /// wait behind all pages that arrived before them.
 const READS_UNLIMITED_MAX: usize = 128;
+/// The longest time for which a read waits for locks. If they follow each other without a break, its slot limits it.
+const GIVE_WAY_MAX: Duration = Duration::from_millis(10);
 /// The mean duration of a turn follows about this many of the last ones.
 const TURNS_AVERAGED: u64 = 16;
 
-/// The payments that wait on one node, and the slots of its arrivals.
+/// The payments and locks that wait on one node, and the slots of its arrivals.
 pub struct Priority {
     cores: usize,
     payments: AtomicUsize,
+    /// Each lock in progress is a receiver. No value is ever sent.
+    locks: watch::Sender<()>,
     reads: Lane,
     writes: Lane,
 }
@@ -62,6 +68,11 @@ pub struct WaitingPayment<'a> {
     _counted: Counted<'a>,
 }
 
+/// A buyer whose lock is in progress, until this is dropped.
+pub struct WaitingLock {
+    _counted: watch::Receiver<()>,
+}
+
 impl Default for Priority {
     fn default() -> Priority {
         let cores = if cfg!(madsim) { 1 } else { std::thread::available_parallelism().map_or(1, usize::from) };
@@ -76,6 +87,7 @@ impl Default for Priority {
         Priority {
             cores,
             payments: 0.into(),
+            locks: watch::Sender::new(()),
             reads: lane(READS_PER_CORE, READ_LEASE),
             writes: lane(WRITES_PER_CORE, WRITE_LEASE),
         }
@@ -93,10 +105,15 @@ impl Priority {
         WaitingPayment { _counted: Counted::new(&self.payments) }
     }
 
+    /// Records that a buyer's lock is in progress.
+    pub fn lock(&self) -> WaitingLock {
+        WaitingLock { _counted: self.locks.subscribe() }
+    }
+
     /// Returns whether a request of this kind needs a slot now.
     pub fn is_limited(&self, arrival: Arrival) -> bool {
         self.payments.load(Ordering::Relaxed) > 0
-            || arrival != Arrival::Begin && self.in_flight(arrival) >= READS_UNLIMITED_MAX
+            || arrival != Arrival::Begin && (!self.locks.is_closed() || self.in_flight(arrival) >= READS_UNLIMITED_MAX)
     }
 
     /// Returns the number of requests that run or wait in the lane of this kind.
@@ -135,6 +152,9 @@ impl Priority {
         let _counted = Counted::new(&lane.in_flight);
         let mut request = pin!(request);
         if needs_slot {
+            if arrival != Arrival::Begin && !self.locks.is_closed() {
+                let _ = timeout(GIVE_WAY_MAX, self.locks.closed()).await;
+            }
             let _slot = self.slot(arrival).await;
             if let Ok(response) = timeout(lane.lease, &mut request).await {
                 return response;

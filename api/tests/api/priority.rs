@@ -55,6 +55,19 @@ async fn a_flood_of_pages_is_limited_before_the_first_payment() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_page_gives_way_until_a_lock_ends_or_for_a_short_time() {
+    let priority = Priority::default();
+    let run = |arrival| Box::pin(priority.run(arrival, priority.is_limited(arrival), async {}));
+    let lock = priority.lock();
+    assert!(run(Arrival::Begin).now_or_never().is_some());
+    run(Arrival::Look).await;
+    let mut page = run(Arrival::Look);
+    assert!(page.as_mut().now_or_never().is_none());
+    drop(lock);
+    assert!(page.now_or_never().is_some());
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_more_payments_wait_the_fewer_orders_run() {
     let (priority, cores) = (Priority::default(), std::thread::available_parallelism().unwrap().get());
     let running = |payments_per_core: usize| {

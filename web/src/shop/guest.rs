@@ -19,11 +19,12 @@ use crate::ui::password::{with_new_password, with_page_messages};
 use crate::ui::visit::{Visit, go, safe_next};
 
 /// Lets `act` handle a form, for a new guest if the visitor is anonymous. They stay anonymous if their IP address
-/// has created too many.
+/// has created too many. New pages give way meanwhile, so a known loser should not get here.
 pub async fn if_needed<F>(parts: Parts, visit: Visit, form: Form, act: impl FnOnce(Visit, Form) -> F) -> Response
 where
     F: Future<Output = Result<Response, PageError>>,
 {
+    let _first = visit.pages.app.priority.lock();
     let visit = match begin(parts, &visit).await {
         Ok(guest) => guest.unwrap_or(visit),
         Err(error) => return error.into_response(),
