@@ -75,18 +75,18 @@ pub(crate) fn choose_run<P: Ord, E>(
 
 /// Returns the seats of a party whose best run begins at `start` in the segment `number`, as a part of their segment.
 /// `None` if there is no such run. `segment_at` and `seats_at` read the show's segments by number.
-pub(crate) fn party_seats<E>(
+pub(crate) fn party_seats<Label, E>(
     (number, start): (u32, u8),
     quantity: u8,
     mut segment_at: impl FnMut(u32) -> Result<Option<Segment>, E>,
-    seats_at: impl Fn(u32) -> Result<SegmentSeats, E>,
-) -> Result<Option<SegmentSeats>, E> {
+    seats_at: impl Fn(u32) -> Result<SegmentSeats<Label>, E>,
+) -> Result<Option<SegmentSeats<Label>>, E> {
     let Some(segment) = segment_at(number)? else { return Ok(None) };
     let Some(run) = runs(segment.free).find(|run| run.start == start && run.length >= quantity) else {
         return Ok(None);
     };
     let leaves_single = |run: &Run| run.length == quantity + 1;
-    let nearest = |segment: &Segment, seats: &SegmentSeats| {
+    let nearest = |segment: &Segment, seats: &SegmentSeats<Label>| {
         let middle = seats.placement.middle?;
         let fitting =
             runs(segment.free).filter(|other| other.length >= quantity && leaves_single(other) == leaves_single(&run));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 use super::add_on::AddOnRules;
 use super::days::Days;
@@ -166,14 +166,24 @@ pub struct Segment {
 
 /// The part of a segment that no lock changes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SegmentSeats {
+pub struct SegmentSeats<Label = String> {
     pub section: String,
     pub row: String,
     /// The label and the ticket of each position.
-    pub seats: Vec<(String, TicketId)>,
+    pub seats: Vec<(Label, TicketId)>,
     /// Since version 7 of the cluster.
     #[serde(skip)]
     pub placement: Placement,
+}
+
+/// A label of [`SegmentSeats`] that is skipped, for a reader who needs only the tickets. Such a row is never written.
+#[derive(Serialize)]
+pub(crate) struct SkippedLabel;
+
+impl<'de> Deserialize<'de> for SkippedLabel {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<SkippedLabel, D::Error> {
+        <&[u8]>::deserialize(deserializer).map(|_| SkippedLabel)
+    }
 }
 
 /// A seat in a show's plan.

@@ -92,6 +92,7 @@ pub use booking::{
 };
 pub use box_office::{IssueMethod, Issued, Till};
 pub use branding::{Branding, BrandingChange, LogoInfo};
+pub(crate) use category::SkippedLabel;
 pub use category::{
     Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, Share, WaitingParty,
 };

@@ -259,7 +259,7 @@ fn free_seats<S: Read>(
         if free == 0 && !is_last {
             continue;
         }
-        let SegmentSeats { seats, .. } = state.row_required(Table::Seats, &key)?;
+        let seats = state.row_required::<SegmentSeats>(Table::Seats, &key)?.seats;
         for (position, (_, ticket)) in (0_u8..).zip(&seats) {
             if (free >> position) & 1 == 1 && last < Some((number, position)) {
                 if rows.len() == limit {

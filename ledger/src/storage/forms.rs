@@ -215,7 +215,7 @@ as_shipped!(Room);
 with_tagged_fields!(Ticket);
 
 /// A segment without a placement keeps its first form, and only a command of version 7 gives it one.
-impl Versioned for SegmentSeats {
+impl<Label: Serialize + DeserializeOwned> Versioned for SegmentSeats<Label> {
     fn write(&self, _version: Version, bytes: &mut Vec<u8>) {
         if self.placement == crate::entities::Placement::default() {
             return codec::encode_into(bytes, self);
@@ -223,11 +223,11 @@ impl Versioned for SegmentSeats {
         codec::encode_as(bytes, Feature::SeatMaps.since(), &(self, &self.placement));
     }
 
-    fn read(bytes: &[u8]) -> Result<SegmentSeats, CodecError> {
+    fn read(bytes: &[u8]) -> Result<Self, CodecError> {
         if codec::form(bytes)? < Feature::SeatMaps.since() {
             return codec::decode(bytes);
         }
-        let (seats, placement): (SegmentSeats, _) = codec::decode_as(bytes, Feature::SeatMaps.since())?;
+        let (seats, placement): (Self, _) = codec::decode_as(bytes, Feature::SeatMaps.since())?;
         Ok(SegmentSeats { placement, ..seats })
     }
 }

@@ -42,7 +42,7 @@ impl<S: Read> State<S> {
             let key = keys::segment(show, number);
             let Some(segment) = self.row(Table::Segments, &key)? else { break };
             packed.set(number, &segment);
-            let SegmentSeats { section, row, seats, .. } = self.row_required(Table::Seats, &key)?;
+            let SegmentSeats { section, row, seats, .. }: SegmentSeats = self.row_required(Table::Seats, &key)?;
             codec::encode_into(&mut labels, &(section, row, Vec::from_iter(seats.into_iter().map(|(label, _)| label))));
         }
         packed.labels = xxh3_128(&labels);

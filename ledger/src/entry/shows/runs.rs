@@ -4,7 +4,7 @@
 //! one key and adds at most two.
 
 use crate::best_available::{Run, choose_run, party_seats, runs};
-use crate::entities::{Allocation, CategoryKind, RunClass, SeatPosition, Segment, Ticket};
+use crate::entities::{Allocation, CategoryKind, RunClass, SeatPosition, Segment, SkippedLabel, Ticket};
 use crate::entry::Entry;
 use crate::entry::shows::{describe, title};
 use crate::id::{CategoryId, ID_BYTES, ShowId, TicketId};
@@ -153,7 +153,7 @@ impl<S: Write> Entry<'_, S> {
         let missing = || corrupt(Table::FreeRuns, id.as_bytes(), "the counted run is missing");
         let ((_, number), start) = best.ok_or_else(missing)?;
         let (state, cached) = (&*self.state, &mut self.cached.segments);
-        let seats = party_seats(
+        let seats = party_seats::<SkippedLabel, _>(
             (number, start),
             quantity as u8,
             |number| cached.get(state, keys::segment(show, number)).map(|segment| segment.copied()),
