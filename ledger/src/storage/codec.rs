@@ -6,8 +6,8 @@
 
 use bincode::config::{Configuration, Fixint, Limit, LittleEndian};
 use bytes::Bytes;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 /// The first byte of every value whose form has not changed since the first [version](crate::version).
 pub const FORMAT_VERSION: u8 = 1;
@@ -57,14 +57,14 @@ pub fn form(bytes: &[u8]) -> Result<u8, CodecError> {
 }
 
 /// Decodes the output of [`encode_as`] in this form. Every byte must be used.
-pub fn decode_as<T: DeserializeOwned>(bytes: &[u8], wanted: u8) -> Result<T, CodecError> {
+pub fn decode_as<'a, T: Deserialize<'a>>(bytes: &'a [u8], wanted: u8) -> Result<T, CodecError> {
     let found = form(bytes)?;
     if found != wanted {
         return Err(CodecError::Version { found });
     }
     let rest = &bytes[1..];
     let (value, used) =
-        bincode::serde::decode_from_slice(rest, CONFIG).map_err(|error| CodecError::Malformed(error.to_string()))?;
+        bincode::serde::borrow_decode_from_slice(rest, CONFIG).map_err(|error| CodecError::Malformed(error.to_string()))?;
     if used != rest.len() {
         return Err(CodecError::Malformed(format!("{} bytes left over", rest.len() - used)));
     }

@@ -13,6 +13,9 @@ use serde_bytes::ByteBuf;
 use super::codec::{self, CodecError};
 use crate::version::{Feature, Version};
 
+/// A size that most rows fit in.
+const ROW_BYTES_USUAL: usize = 1_024;
+
 /// The stored form of the fields that are set: each tag with its encoded value.
 pub type TagList = Vec<(u16, ByteBuf)>;
 
@@ -98,7 +101,7 @@ pub const fn check_declaration(fields: &[(u16, Version)]) {
 /// is set, the row keeps the positional form alone. So a row gets its first field without a migration.
 pub fn write_row(bytes: &mut Vec<u8>, fields: &impl TaggedFields, positional: impl FnOnce(&mut Vec<u8>)) {
     let Some(form) = fields.needs() else { return positional(bytes) };
-    let mut row = ByteBuf::new();
+    let mut row = ByteBuf::with_capacity(ROW_BYTES_USUAL);
     positional(&mut row);
     codec::encode_as(bytes, form, &(row, fields));
 }
@@ -112,11 +115,11 @@ pub fn read_row<R, F: TaggedFields>(
     if !Feature::TaggedFields.enabled(form) {
         return Ok((positional(bytes)?, F::default()));
     }
-    let (row, fields): (ByteBuf, F) = codec::decode_as(bytes, form)?;
+    let (row, fields): (&[u8], F) = codec::decode_as(bytes, form)?;
     if fields.needs() != Some(form) {
         return Err(CodecError::Version { found: form });
     }
-    Ok((positional(&row)?, fields))
+    Ok((positional(row)?, fields))
 }
 
 #[cfg(test)]
