@@ -58,7 +58,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         entry.complete_order(order_id, &mut order)?;
         authorized(entry, id, &mut payment, PaymentStep::Capture)?;
         if at_work(Bug::RefundBeforeCapture) {
-            entry.settle_resales(order_id)?;
+            entry.settle_resales(order_id, &order.lines)?;
         }
     } else {
         authorized(entry, id, &mut payment, PaymentStep::Void)?;

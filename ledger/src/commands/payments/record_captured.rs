@@ -24,10 +24,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         payment.next = None;
         payment.failure = None;
     })?;
-    entry.settle_resales(payment.order)?;
-    // Refunds that were owed before the capture can be requested now.
     let order = entry.order_required(payment.order)?;
+    entry.settle_resales(payment.order, &order.lines)?;
+    // Refunds that were owed before the capture can be requested now.
     if order.refunds.count > 0 {
+        let order = entry.order_required(payment.order)?;
         let refunding = entry.open_refunds(payment.order, order)?;
         entry.save_refunds(refunding)?;
     }

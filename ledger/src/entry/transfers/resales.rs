@@ -4,7 +4,7 @@
 //! two. So a resale changes no count of the stock.
 
 use crate::entities::{
-    Allocation, CancelReason, Holding, LeftReason, Offer, OfferEnd, PlaceStatus, RefundReason, Resale, ResaleOf,
+    Allocation, CancelReason, Holding, LeftReason, Offer, OfferEnd, OrderLine, PlaceStatus, RefundReason, Resale, ResaleOf,
     ResaleStatus, SegmentSeats, Ticket, TicketFields,
 };
 use crate::entry::emit::Emitted;
@@ -163,11 +163,11 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Completes the resales of the listings in an order whose payment has been captured.
-    pub fn settle_resales(&mut self, order: OrderId) -> Result<(), StoreError> {
+    pub fn settle_resales(&mut self, order: OrderId, lines: &[OrderLine]) -> Result<(), StoreError> {
         if !Feature::Transfers.enabled(self.state.meta.version) {
             return Ok(());
         }
-        for line in self.order_required(order)?.lines {
+        for line in lines {
             let ticket: Ticket = self.state.row_required(Table::Tickets, line.ticket.as_bytes())?;
             if let Some(of) = ticket.resale_of.filter(|of| !of.has_seat && ticket.holding == Holding::Sold { order }) {
                 self.sell_resale(of.resale, true)?;
