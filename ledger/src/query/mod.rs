@@ -172,11 +172,11 @@ pub use takings::{
 };
 pub use ticket_line::{Position, line_position, place, places_of_user};
 pub use tickets::{
-    LastShow, SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, present_title, public_terms, ticket,
+    LastShow, SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, present_title, public_terms, resale, ticket,
     ticket_by_external_id, tickets_available, tickets_of_seller, tickets_without_show, watchers, watches_of_user,
 };
 pub use transfers::{
-    HeldCard, HeldTicket, HeldTickets, held_in, held_of_order, held_ticket, resale, resale_offers, tickets_held,
+    HeldCard, HeldTicket, HeldTickets, held_in, held_of_order, held_ticket, resale_offers, tickets_held,
     tickets_held_by_payer, transfer, valid_code, validity,
 };
 pub use typos::{shows_with_words, similar_words};

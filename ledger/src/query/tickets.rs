@@ -8,7 +8,7 @@ use crate::entities::{Category, Holding, IssueMethod, Resale, Show, Ticket, User
 use crate::entry::changes::{is_available, is_listed};
 use crate::entry::shows::{describe, title};
 use crate::folding::folded;
-use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
+use crate::id::{CategoryId, OrderId, ResaleId, ShowId, TicketId, UserId};
 use crate::money::{Currency, Decimal};
 use crate::state::State;
 use crate::storage::keys;
@@ -37,6 +37,10 @@ pub const SEARCH_WORDS_MAX: usize = 5;
 
 pub fn ticket<S: Read>(state: &State<S>, id: TicketId) -> Result<Option<Ticket>, StoreError> {
     LastShow::default().ticket(state, id)
+}
+
+pub fn resale<S: Read>(state: &State<S>, id: ResaleId) -> Result<Option<Resale>, StoreError> {
+    state.row(Table::Resales, id.as_bytes())
 }
 
 /// Returns a ticket that another row refers to.
@@ -101,9 +105,7 @@ impl LastShow {
             let line = match ticket.holding {
                 Holding::Locked { order } | Holding::Sold { order } => Some((order, id)),
                 _ => match ticket.resale_of {
-                    Some(of) => {
-                        state.row::<Resale>(Table::Resales, of.resale.as_bytes())?.map(|it| (it.order, of.ticket))
-                    }
+                    Some(of) => resale(state, of.resale)?.map(|it| (it.order, of.ticket)),
                     None => None,
                 },
             };

@@ -9,7 +9,7 @@ use super::order_rows::OrderRows;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::{LastShow, ticket_required};
 use crate::entities::{Admission, Card, Offer, Order, OrderStatus, Resale, Ticket, Transfer, TransferStatus, User};
-use crate::id::{ID_BYTES, OrderId, ResaleId, SeasonId, ShowId, TicketId, TransferId, UserId};
+use crate::id::{ID_BYTES, OrderId, SeasonId, ShowId, TicketId, TransferId, UserId};
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::outcome::Obstacle;
 use crate::state::State;
@@ -21,10 +21,6 @@ use crate::validity::{Code, Purchase, ResaleTerms, Validity, Void, resale_end_ms
 
 pub fn transfer<S: Read>(state: &State<S>, id: TransferId) -> Result<Option<Transfer>, StoreError> {
     state.row(Table::Transfers, id.as_bytes())
-}
-
-pub fn resale<S: Read>(state: &State<S>, id: ResaleId) -> Result<Option<Resale>, StoreError> {
-    state.row(Table::Resales, id.as_bytes())
 }
 
 /// Returns a ticket with `order`, or else with the order that has bought it.

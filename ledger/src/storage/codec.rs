@@ -63,8 +63,8 @@ pub fn decode_as<'a, T: Deserialize<'a>>(bytes: &'a [u8], wanted: u8) -> Result<
         return Err(CodecError::Version { found });
     }
     let rest = &bytes[1..];
-    let (value, used) =
-        bincode::serde::borrow_decode_from_slice(rest, CONFIG).map_err(|error| CodecError::Malformed(error.to_string()))?;
+    let (value, used) = bincode::serde::borrow_decode_from_slice(rest, CONFIG)
+        .map_err(|error| CodecError::Malformed(error.to_string()))?;
     if used != rest.len() {
         return Err(CodecError::Malformed(format!("{} bytes left over", rest.len() - used)));
     }

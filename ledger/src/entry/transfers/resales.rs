@@ -4,8 +4,8 @@
 //! two. So a resale changes no count of the stock.
 
 use crate::entities::{
-    Allocation, CancelReason, Holding, LeftReason, Offer, OfferEnd, OrderLine, PlaceStatus, RefundReason, Resale, ResaleOf,
-    ResaleStatus, SegmentSeats, Ticket, TicketFields,
+    Allocation, CancelReason, Holding, LeftReason, Offer, OfferEnd, OrderLine, PlaceStatus, RefundReason, Resale,
+    ResaleOf, ResaleStatus, SegmentSeats, Ticket, TicketFields,
 };
 use crate::entry::emit::Emitted;
 use crate::entry::shows::open_shows::indexed_seat;
