@@ -1,17 +1,13 @@
 //! The routes of the API, and the layers around them.
 
 use axum::Router;
-use axum::extract::{Request, State};
-use axum::middleware::{Next, from_fn_with_state};
-use axum::response::Response;
+use axum::middleware::from_fn_with_state;
 use tower::Layer;
 use tower_http::normalize_path::NormalizePathLayer;
 
 use crate::app::App;
 use crate::app::request_metrics::RequestMetrics;
-use crate::extract::api_version;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
-use crate::extract::no_body::{self, Bodiless};
 use crate::routes::{
     admission, cluster, events, health, history, live, orders, payments, refund_requests, sales, shows, signed_ticket,
     tickets, users, waitlist, watch,
@@ -86,25 +82,16 @@ pub fn openapi_document() -> bytes::Bytes {
 fn api(app: &App) -> Router {
     openapi::describe_with(routes);
     let routes = routes();
-    let bodiless = Bodiless::of(routes.endpoints());
     for (method, route, rules, _) in routes.declarations() {
         RequestMetrics::begin(middleware::known(&method), &route);
         app.routes.declare(method, &route, rules);
     }
     routes
         .into_router()
-        .route_layer(from_fn_with_state(bodiless, check_request))
         .fallback(no_route)
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(app.clone(), middleware::outermost))
         .with_state(app.clone())
-}
-
-/// Rejects a body or a version that a route does not take. They share a layer, because each one costs allocations.
-async fn check_request(State(bodiless): State<Bodiless>, request: Request, next: Next) -> Result<Response, ApiError> {
-    let request = no_body::reject(&bodiless, request).await?;
-    api_version::check(&request)?;
-    Ok(next.run(request).await)
 }
 
 /// Adds what comes before all routes of a site.

@@ -16,7 +16,11 @@ pub struct AnyHandler<S>(Arc<dyn Fn(Request, S) -> ResponseFuture + Send + Sync>
 
 impl<S> AnyHandler<S> {
     pub fn new<T>(handler: impl Handler<T, S, Future = ResponseFuture>) -> AnyHandler<S> {
-        AnyHandler(Arc::new(move |request, state| handler.clone().call(request, state)))
+        AnyHandler::from_fn(move |request, state| handler.clone().call(request, state))
+    }
+
+    pub fn from_fn(handler: impl Fn(Request, S) -> ResponseFuture + Send + Sync + 'static) -> AnyHandler<S> {
+        AnyHandler(Arc::new(handler))
     }
 }
 

@@ -3,26 +3,19 @@
 //!
 //! The routes are taken from the OpenAPI description, so a new one is covered without any code.
 
-use std::collections::HashMap;
-use std::sync::Arc;
-
 use axum::body::{Body, HttpBody};
-use axum::extract::{MatchedPath, Request};
-use http::Method;
+use axum::extract::Request;
 use serde::Deserialize;
+use utoipa::openapi::path::Operation;
 
 use super::body::{self, BODY_BYTES_MAX, JsonBody};
-use super::declared::Endpoint;
 use super::session::Identity;
 use crate::wire::error::ApiError;
 use crate::wire::fields::Members;
 
-/// The mutating operations that take no body, by route.
-#[derive(Clone)]
-pub struct Bodiless(Arc<HashMap<String, Vec<Operation>>>);
-
-struct Operation {
-    method: Method,
+/// A mutating operation that takes no body.
+#[derive(Clone, Copy)]
+pub struct Bodiless {
     needs_caller: bool,
 }
 
@@ -32,33 +25,19 @@ struct Empty {}
 impl Members for Empty {}
 
 impl Bodiless {
-    pub fn of<'a>(endpoints: impl Iterator<Item = &'a Endpoint>) -> Bodiless {
-        let mut routes: HashMap<String, Vec<Operation>> = HashMap::new();
-        for endpoint in endpoints.filter(|endpoint| !endpoint.method().is_safe()) {
-            let described = (endpoint.operation)();
-            if described.request_body.is_none() {
-                let operation = Operation { method: endpoint.method(), needs_caller: described.security.is_some() };
-                routes.entry(endpoint.path.clone()).or_default().push(operation);
-            }
-        }
-        Bodiless(Arc::new(routes))
+    pub fn of(mutating: Operation) -> Option<Bodiless> {
+        mutating.request_body.is_none().then_some(Bodiless { needs_caller: mutating.security.is_some() })
     }
 
-    /// Returns whether the request must have no body. An unauthenticated request gets its 401 first.
-    fn covers(&self, request: &Request) -> bool {
-        let extensions = request.extensions();
-        let has_caller = matches!(extensions.get(), Some(Identity::SignedIn(_) | Identity::Service(_)));
-        let operations = extensions.get::<MatchedPath>().and_then(|route| self.0.get(route.as_str()));
-        let is_this = |operation: &Operation| operation.method == request.method();
-        operations.into_iter().flatten().any(|operation| is_this(operation) && (has_caller || !operation.needs_caller))
+    /// Returns whether the request's body has to be checked. An unauthenticated request gets its 401 first.
+    pub fn covers(self, request: &Request) -> bool {
+        let has_caller = matches!(request.extensions().get(), Some(Identity::SignedIn(_) | Identity::Service(_)));
+        !request.body().is_end_stream() && (has_caller || !self.needs_caller)
     }
 }
 
-/// Lets a request pass unless it has a body that its route would ignore. `{}` and `null` are treated as no body.
-pub async fn reject(routes: &Bodiless, request: Request) -> Result<Request, ApiError> {
-    if request.body().is_end_stream() || !routes.covers(&request) {
-        return Ok(request);
-    }
+/// Lets a request pass unless it has a body. `{}` and `null` are treated as no body.
+pub async fn reject(request: Request) -> Result<Request, ApiError> {
     let (parts, sent) = request.into_parts();
     let bytes = body::read(sent, BODY_BYTES_MAX).await?;
     if !matches!(bytes.trim_ascii(), b"" | b"null") {
