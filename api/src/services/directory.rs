@@ -97,17 +97,19 @@ impl Contact {
     pub fn read(state: &Ledger, id: UserId, subject: &Subject) -> Result<Option<Contact>, StoreError> {
         let Some(user) = query::user(state, id)? else { return Ok(None) };
         let reach = user.guest.map(|_| Reach::of(state, id, subject)).transpose()?;
+        let is_account = user.guest.is_none();
+        let summary = if is_account { query::summary_choice(state, id)? } else { None };
         let view = ContactView {
             id,
             email: query::personal(state, id)?.map(|personal| personal.email),
             verified: user.verified,
             banned: user.banned,
             erased: user.erased,
-            approved: query::organiser(state, id)?.approved,
+            approved: is_account && query::organiser(state, id)?.approved,
             language: user.tagged.language.map(Into::into),
             guest_link: None,
             guest_link_proves: reach.as_ref().is_some_and(|reach| reach.proves),
-            sales_summary_since: query::summary_choice(state, id)?.map(|choice| rfc3339(choice.since_ms)),
+            sales_summary_since: summary.map(|choice| rfc3339(choice.since_ms)),
         };
         Ok(Some(Contact { view, reach, is_in_good_standing: user.in_good_standing() }))
     }
