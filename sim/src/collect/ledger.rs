@@ -86,6 +86,8 @@ pub(super) fn read_ledger(
         evidence.venue.issued.extend(order.issued.map(|issued| (text(id), issued.staff.to_string())));
         users.push(order.user);
     }
+    users.sort_unstable();
+    users.dedup();
     for user in &users {
         note_bookings(state, *user, &mut evidence.venue)?;
         for (id, ticket) in all(|after| query::tickets_of_seller(state, *user, after, PAGE_ROWS_MAX))? {
