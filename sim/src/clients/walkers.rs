@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use holdfast_ledger::State;
 use holdfast_ledger::command::{Actor, Command, IdempotencyKey, Submitted};
@@ -40,9 +41,10 @@ const RETRY_MS: u64 = 100;
 const LACKING_TURNS: usize = 4;
 /// The number of steps that such a turn tries.
 const LACKING_TRIES_MAX: usize = 15;
-/// A run lacks a command until it has spent this budget. A refusal costs 1.
-const BUDGET: u32 = 15;
-const ACCEPTED_COST: u32 = 5;
+/// A run lacks a command until it was accepted this often.
+const ACCEPTED_MIN: u32 = 3;
+/// How long nobody looks for a command after it was sent. A refused one mostly needs other steps first.
+const REST: Duration = Duration::from_millis(300);
 
 /// The walkers of a run, who share one list of moves.
 pub struct Walkers {
@@ -55,8 +57,8 @@ struct Moves {
     dice: Dice,
     left: std::vec::IntoIter<Move>,
     taken: u64,
-    /// The commands that seeds must reach, each with what is left of its [`BUDGET`].
-    lacking: BTreeMap<&'static str, u32>,
+    /// The commands that seeds must reach, each with how often it was accepted, and the end of its [`REST`].
+    required: BTreeMap<&'static str, (u32, Duration)>,
 }
 
 impl Workload for Walkers {
@@ -99,15 +101,17 @@ impl Walkers {
         let dice = Dice::new(env.seed);
         let left = draw_moves(&dice, &walk.topics()).into_iter();
         let required = steps(&walk).flat_map(Step::commands).filter(|name| is_required(name));
-        let lacking = required.map(|name| (name, BUDGET)).collect();
-        Walkers { walk, env, moves: Mutex::new(Moves { dice, left, taken: 0, lacking }) }
+        let required = required.map(|name| (name, (0, Duration::ZERO))).collect();
+        Walkers { walk, env, moves: Mutex::new(Moves { dice, left, taken: 0, required }) }
     }
 
     async fn take_turn(&self, client: &mut Client, seeks_lacking: bool) {
         let Some((submitted, manner)) = self.draw(client.node(), seeks_lacking) else { return client.change_node() };
-        let cost = if send(client, &submitted).await { ACCEPTED_COST } else { 1 };
-        if let Some(budget) = self.moves.lock().lacking.get_mut(kind_of(&submitted.command).as_str()) {
-            *budget = budget.saturating_sub(cost);
+        let is_accepted = send(client, &submitted).await;
+        if let Some((accepted, rests_until)) = self.moves.lock().required.get_mut(kind_of(&submitted.command).as_str())
+        {
+            *accepted += u32::from(is_accepted);
+            *rests_until = elapsed() + REST;
         }
         if manner == Manner::Retried {
             client.change_node();
@@ -150,7 +154,9 @@ impl Walkers {
 
 impl Moves {
     fn lacks(&self, command: &str) -> bool {
-        self.lacking.get(command).is_some_and(|budget| *budget > 0)
+        self.required
+            .get(command)
+            .is_some_and(|(accepted, rests_until)| *accepted < ACCEPTED_MIN && *rests_until <= elapsed())
     }
 
     /// Returns the command of a step, if it has one that a walker may send.

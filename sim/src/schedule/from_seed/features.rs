@@ -25,13 +25,13 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Typed, full_show),
     (Group::Walks, failing_refunds),
     (Group::Typed, trading),
-    (Group::Walks, any_topics),
+    (Group::Walks, balances),
     (Group::Typed, holds),
     (Group::Typed, payouts),
     (Group::Walks, lost_charges),
     (Group::Walks, failing_refunds),
     (Group::Typed, edited_seats),
-    (Group::Walks, any_topics),
+    (Group::Walks, holders),
     (Group::Typed, limited_prices),
     (Group::Walks, bank_transfers),
     (Group::Rooms, room),
@@ -341,9 +341,15 @@ fn bank_transfers(rng: &mut SmallRng, schedule: &mut Schedule) {
     }
 }
 
+/// Guests and the holders of seasons pass their tickets on, which they have to buy first.
+fn holders(rng: &mut SmallRng, schedule: &mut Schedule) {
+    walk(rng, schedule, &["guests", "transfers", "seasons"], 1);
+    schedule.duration_ms = schedule.duration_ms.max(9_000);
+}
+
 /// An operator works through the balances of sellers, whose accounts take seconds.
 fn balances(rng: &mut SmallRng, schedule: &mut Schedule) {
-    walk(rng, schedule, &["payouts", "refunds"], 2);
+    walk(rng, schedule, &["payouts", "refunds"], 1);
     schedule.duration_ms = schedule.duration_ms.max(12_000);
 }
 
@@ -351,6 +357,8 @@ fn balances(rng: &mut SmallRng, schedule: &mut Schedule) {
 fn failing_refunds(rng: &mut SmallRng, schedule: &mut Schedule) {
     let walk = walk(rng, schedule, &["refunds", "troubled payments", "dashboard and disputes"], 1);
     (walk.trouble_percent, walk.mishap_ms) = (rng.random_range(20..=40), rng.random_range(40..=100));
+    // The payments service looks for failed refunds every five seconds.
+    schedule.duration_ms = schedule.duration_ms.max(11_000);
 }
 
 /// An operator works through what a restore has lost.
@@ -358,7 +366,10 @@ fn lost_charges(rng: &mut SmallRng, schedule: &mut Schedule) {
     let work = &mut schedule.workload;
     (work.at_once_percent, work.redirected_percent) = (rng.random_range(20..=60), rng.random_range(20..=60));
     walk(rng, schedule, &["restores", "changed shows", "loose tickets"], 1);
-    restore(rng, schedule);
+    // Walkers need seconds for a few purchases.
+    schedule.duration_ms = schedule.duration_ms.max(9_000);
+    let restore = FaultKind::Restore { new_key: rng.random() };
+    push(schedule, rng.random_range(1_000..=2_500), rng.random_range(2_000..=4_000), restore);
     if rng.random() {
         jump_clocks(rng, schedule);
     }
