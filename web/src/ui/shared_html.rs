@@ -1,4 +1,4 @@
-//! A large part of a page that many visitors share. It is compressed once, and only the rest for each visitor.
+//! A large part of a page that many visitors share. It is compressed once, and at most the rest for each visitor.
 //!
 //! A template leaves a mark in its place. A DEFLATE stream may be cut after a full flush and continued by another
 //! (RFC 1951), so the response is one gzip member. Browsers read only the first of several.
@@ -19,6 +19,8 @@ use crate::client::error::PageError;
 const MARK: &str = "<!--shared-->";
 /// The header of a gzip member without a name or a time (RFC 1952, section 2.3).
 const GZIP_HEADER: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff];
+/// A shorter rest of a page is not compressed. That would save a few packets, and cost more than making the page.
+const REST_BYTES_MIN: usize = 8_000;
 
 pub struct SharedHtml {
     html: String,
@@ -40,6 +42,14 @@ fn deflate(deflater: &mut Compress, text: &str, flush: FlushCompress, output: &m
     // Blocks are never longer than that, so one call takes all of the text.
     output.reserve(text.len() + text.len() / 4 + 64);
     deflater.compress_vec(text.as_bytes(), output, flush).expect("the stream is not finished");
+}
+
+/// Appends a short `text` to `output` as one block without compression (RFC 1951, section 3.2.4).
+fn store(text: &str, is_last: bool, output: &mut Vec<u8>) {
+    let length = u16::try_from(text.len()).expect("the text is short");
+    output.push(is_last.into());
+    output.extend([length, !length].into_iter().flat_map(u16::to_le_bytes));
+    output.extend_from_slice(text.as_bytes());
 }
 
 impl SharedHtml {
@@ -77,11 +87,16 @@ impl SharedHtml {
             crc.update(self.html.as_bytes());
             (blocks, crc)
         });
-        let mut deflater = deflater();
-        let mut gzip = GZIP_HEADER.to_vec();
-        deflate(&mut deflater, before, FlushCompress::Full, &mut gzip);
+        let mut deflater = (before.len() + after.len() >= REST_BYTES_MIN).then(deflater);
+        let mut append = |text: &str, flush: FlushCompress, gzip: &mut Vec<u8>| match &mut deflater {
+            Some(deflater) => deflate(deflater, text, flush, gzip),
+            None => store(text, flush == FlushCompress::Finish, gzip),
+        };
+        let mut gzip = Vec::with_capacity(own_blocks.len() + REST_BYTES_MIN);
+        gzip.extend(GZIP_HEADER);
+        append(before, FlushCompress::Full, &mut gzip);
         gzip.extend_from_slice(own_blocks);
-        deflate(&mut deflater, after, FlushCompress::Finish, &mut gzip);
+        append(after, FlushCompress::Finish, &mut gzip);
         let mut crc = Crc::new();
         crc.update(before.as_bytes());
         crc.combine(own_crc);
