@@ -269,13 +269,18 @@ impl Part {
     }
 
     /// Returns the adjacent free seats that are nearest to the `wanted` ones, as many and in the same price class. `None`
-    /// if there are none, or if the wanted ones are in several classes. The seat `lost` is not free, whatever the plan
-    /// says.
+    /// if there are none, or if the wanted ones are in several classes. The wanted seat `lost` is not free, whatever the
+    /// plan says.
     pub fn nearest(&self, wanted: &[String], lost: &str) -> Option<Block<'_>> {
-        let mut places = Vec::new();
+        let (mut places, mut lost_seat) = (Vec::new(), None);
         for Block { row, segment, seats } in self.blocks() {
-            let seats = seats.iter().filter(|seat| wanted.contains(&seat.ticket_id));
-            places.extend(seats.map(|seat| (&segment.category_id, seat.x, row.y + seat.y)));
+            for seat in seats.iter().filter(|seat| wanted.contains(&seat.ticket_id)) {
+                places.push((&segment.category_id, seat.x, row.y + seat.y));
+                lost_seat = lost_seat.or((seat.ticket_id == lost).then_some(seat));
+            }
+            if places.len() == wanted.len() {
+                break;
+            }
         }
         let (class, ..) = *places.first()?;
         if places.len() != wanted.len() || places.iter().any(|(other, ..)| *other != class) {
@@ -291,6 +296,7 @@ impl Part {
         let windows = in_class.flat_map(|Block { row, segment, seats }| {
             seats.windows(wanted.len()).map(move |seats| Block { row, segment, seats })
         });
-        windows.filter(|block| block.seats.iter().all(|seat| seat.free && seat.ticket_id != lost)).min_by_key(distance)
+        let is_free = |seat: &Seat| seat.free && lost_seat.is_none_or(|lost| !std::ptr::eq(lost, seat));
+        windows.filter(|block| block.seats.iter().all(is_free)).min_by_key(distance)
     }
 }
