@@ -82,7 +82,11 @@ fn waits(payment: &Payment) -> bool {
 
 /// Returns a payment that waits, and after which none has finished: the `followed` one, as long as that holds for it.
 fn waiting_payment(state: &Ledger, followed: Option<PaymentId>) -> Result<Option<PaymentId>, StoreError> {
-    let newest = query::last_payments_upto(state, state.meta().lineage, PAGE_ROWS_MAX)?;
+    let last = |count| query::last_payments_upto(state, state.meta().lineage, count);
+    if last(1)?.iter().any(|(_, payment)| payment.next.is_none()) {
+        return Ok(None);
+    }
+    let newest = last(PAGE_ROWS_MAX)?;
     let finished = newest.iter().find(|(_, payment)| payment.next.is_none()).map(|(id, _)| *id);
     if let Some(id) = followed.filter(|id| Some(*id) > finished)
         && query::payment(state, id)?.is_some_and(|payment| waits(&payment))
@@ -105,7 +109,10 @@ fn waiting_emails(state: &Ledger, followed: Option<Emails>) -> Result<Option<Ema
     let is_done = |seq: u64| progress.covers(seq, seq);
     // One page on either side of the last finished event.
     let end = progress.done.last().map_or(0, |(_, last)| *last);
-    let mut events = query::events(state, end.saturating_sub(PAGE_ROWS_MAX as u64), PAGE_ROWS_MAX)?.events;
+    let start = end.saturating_sub(PAGE_ROWS_MAX as u64);
+    // Usually nothing waits before it, so the earlier page decides nothing.
+    let is_settled = followed.is_none() && (end == 0 || progress.covers(start + 1, end));
+    let mut events = if is_settled { Vec::new() } else { query::events(state, start, PAGE_ROWS_MAX)?.events };
     events.retain(|event| event.seq <= end);
     events.extend(query::events(state, end, PAGE_ROWS_MAX)?.events);
     events.retain(|event| event.lineage == state.meta().lineage);
