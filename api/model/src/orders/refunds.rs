@@ -101,12 +101,14 @@ impl RefundView {
 impl<'a> OrderView<'a> {
     /// Returns what tells a ticket apart from the order's others.
     pub fn ticket_name(&self, line: &LineView<'a>) -> String {
-        let short = self.shared_event().map(|_| line.short_name()).filter(|name| !name.is_empty());
+        if let Some(short) = self.shared_event().map(|_| line.short_name()).filter(|name| !name.is_empty()) {
+            return short;
+        }
         let has_dates = self.season.is_some() || !self.dates().is_empty();
         let date = line.seat.starts().filter(|_| has_dates).map(|starts| starts.local).unwrap_or_default();
         let holder = line.holder_name.as_deref().unwrap_or_default().into();
         let parts = [holder, line.title.to_string(), line.seat.place_beside(&line.title), date];
-        short.unwrap_or_else(|| in_one_line(&parts))
+        in_one_line(&parts)
     }
 
     /// Returns whether every ticket was refunded or is being refunded, by refunds of single tickets.
