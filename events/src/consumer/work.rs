@@ -5,7 +5,7 @@ use std::pin::pin;
 use std::sync::MutexGuard;
 use std::time::Duration;
 
-use futures_util::future::{Fuse, FusedFuture, FutureExt, join};
+use futures_util::future::{Fuse, FusedFuture, FutureExt};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use holdfast_ledger::planted::{Bug, at_work};
 use tokio::sync::{Semaphore, watch};
@@ -126,12 +126,14 @@ async fn session(consumer: &Consumer, stop: &watch::Receiver<bool>, outage: &Out
         failures: std::sync::Mutex::default(),
     };
     let (main, redo) = (work(stream), work(DEAD_STREAM.into()));
-    let (main, redo) = join(main.follow(&*fresh, Some(lineage)), redo.follow(&*replayed, None)).await;
+    // `join` would poll both loops for each one's event.
+    let loops = FuturesUnordered::from_iter([main.follow(&*fresh, Some(lineage)), redo.follow(&*replayed, None)]);
+    let results: Vec<Result<(), BrokerError>> = loops.collect().await;
     if is_raised(stop) {
         // Acknowledgements are only queued. Once a later request has its response, the process may exit.
         let _ = timeout(FETCH_WAIT, connection.streams()).await;
     }
-    main.and(redo)
+    results.into_iter().collect()
 }
 
 fn pull(settings: &Settings, filter: Option<String>, start: StartAt) -> PullSettings {

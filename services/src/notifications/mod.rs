@@ -43,8 +43,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use self::progress::{ProgressStore, Tracked};
-use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use futures_util::stream::{FuturesUnordered, StreamExt as _};
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::consumer::{self, Consumer, Handler, HandlerError, Inbox, InboxError, Key, Received};
 use holdfast_events::wire;
@@ -209,7 +209,8 @@ impl Notifications {
             Some(EventType::NoticeCreated),
             emails::notices::Notices::new(notices.clone()),
         ));
-        let mails = futures_util::future::join_all(workers.iter().map(|worker| worker.run(stop.clone())));
+        // `join_all` would poll all workers for each one's event.
+        let mails = FuturesUnordered::from_iter(workers.iter().map(|worker| worker.run(stop.clone()))).count();
         let leftovers =
             [(&emails, None), (&locks, Some(EventType::OrderCreated)), (&notices, Some(EventType::NoticeCreated))].map(
                 |(mailer, only)| {
