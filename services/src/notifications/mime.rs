@@ -187,12 +187,23 @@ fn with_references(html: String) -> String {
     if html.is_ascii() {
         return html;
     }
-    let (mut ascii, mut copied) = (String::with_capacity(2 * html.len()), 0);
-    for (at, other) in html.char_indices().filter(|(_, character)| !character.is_ascii()) {
-        write!(ascii, "{}&#{};", &html[copied..at], u32::from(other)).expect("a string takes all text");
-        copied = at + other.len_utf8();
+    let (mut ascii, mut rest) = (String::with_capacity(2 * html.len()), html.as_str());
+    while !rest.is_empty() {
+        // Most blocks are ASCII, which is checked for many bytes at once.
+        let (block, later) = rest.split_at(rest.floor_char_boundary(64));
+        rest = later;
+        if block.is_ascii() {
+            ascii.push_str(block);
+            continue;
+        }
+        for character in block.chars() {
+            match character.is_ascii() {
+                true => ascii.push(character),
+                false => write!(ascii, "&#{};", u32::from(character)).expect("a string takes all text"),
+            }
+        }
     }
-    ascii + &html[copied..]
+    ascii
 }
 
 /// Returns a part with text, which is encoded only if it has to be. lettre would choose quoted-printable for any line of

@@ -271,7 +271,9 @@ struct EmailHandler(Arc<Mailer>);
 
 impl Handler for EmailHandler {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
-        emails::handle(&self.0, received).boxed()
+        // The future has 15 kB. If the box exists first, the compiler need not copy it there.
+        let boxed = Box::write(Box::new_uninit(), emails::handle(&self.0, received));
+        Box::into_pin(boxed)
     }
 }
 
