@@ -58,13 +58,18 @@ pub fn is_any_taken(app: &App, tickets: &[TicketId]) -> bool {
     tickets.iter().take(ORDER_TICKETS_MAX).any(is_taken)
 }
 
-/// Returns the refusal that `check` finds in this node's state, and again in a linearizable read.
+/// Returns the refusal that `check` finds in this node's state, if a linearizable read confirms it.
 async fn confirmed(app: &App, check: &Check<'_>) -> Option<RefusedCommand> {
-    let now = |state: &Ledger| check(state, app.time_of(state).now_ms);
     // A local read is cheap, and usually shows that the tickets are free.
-    app.read(Consistency::Stale, now).await.ok()?.value?;
-    let read = app.read(Consistency::Linearizable, |state| certain(app, state, check)).await.ok()?;
-    Some(RefusedCommand::new(read.value?, read.now_ms, read.index))
+    let local = app.read(Consistency::Stale, |state| certain(app, state, check)).await.ok()?;
+    let (refusal, index) = (local.value?, local.index);
+    // If no entry has followed, that state was current already.
+    let again = |state: &Ledger| (state.meta().index != index).then(|| certain(app, state, check)).transpose();
+    let read = app.read(Consistency::Linearizable, again).await.ok()?;
+    match read.value {
+        None => Some(RefusedCommand::new(refusal, local.now_ms, index)),
+        Some(refusal) => Some(RefusedCommand::new(refusal?, read.now_ms, read.index)),
+    }
 }
 
 /// Returns the refusal that `check` finds, unless the leader's clock could decide otherwise.
