@@ -117,11 +117,16 @@ async fn on_one_node(args: &CostArgs, plan: SitePlan, dir: &Path, report: &mut R
         ..plan
     };
     say_aside!("starting a node and the services …");
-    let site = Site::start(plan, dir).await?;
+    {
+        let site = Site::start(plan.clone(), dir).await?;
+        let mut meter = Meter::calibrate(&site, callgrind.as_ref(), args.profiles.clone()).await?;
+        report.idle = meter.idle().clone();
+        measure_locks(&site, &mut meter, args.buyers * LOCKS_PER_BUYER, report).await?;
+        measure_purchases(&site, &mut meter, args.buyers, report).await?;
+    }
+    // In the same shop, the reminders of those locks would fall due during the other work.
+    let site = Site::start(plan, &dir.join("others")).await?;
     let mut meter = Meter::calibrate(&site, callgrind.as_ref(), args.profiles.clone()).await?;
-    report.idle = meter.idle().clone();
-    measure_locks(&site, &mut meter, args.buyers * LOCKS_PER_BUYER, report).await?;
-    measure_purchases(&site, &mut meter, args.buyers, report).await?;
     PolicyChange::raise_locks(&site.operator(), LOCKS_PER_USER_MAX).await?;
     report.others = others::measure(&site, &mut meter, args.buyers).await?;
     Ok(())

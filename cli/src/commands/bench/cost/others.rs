@@ -36,10 +36,11 @@ pub async fn measure(site: &Site, meter: &mut Meter<'_>, count: u32) -> Result<V
     let mut work = Work { site, meter, count };
     Ok(vec![
         ("contested ticket", work.contested_ticket().await?),
-        ("two adjacent seats", work.adjacent_seats().await?),
         ("hold and confirm", work.hold_and_confirm().await?),
         ("loser on the pages", work.loser().await?),
+        // Each of their locks causes work three minutes later, so these come last.
         ("six seats in German", work.large_purchase().await?),
+        ("two adjacent seats", work.adjacent_seats().await?),
     ])
 }
 
