@@ -29,9 +29,12 @@ impl<S: Read> State<S> {
 impl<S: Write> Entry<'_, S> {
     /// Returns whether a guest's address is that of anything but `order`.
     pub fn has_other_tickets(&mut self, guest: UserId, order: Option<OrderId>) -> Result<bool, StoreError> {
+        if self.state.address_of(guest)?.is_empty() {
+            return Ok(false);
+        }
         let sold = self.state.purchases(guest)?.into_iter().map(|(id, _)| id);
         let has_others = sold.chain(self.locks_of(guest)?).any(|id| Some(id) != order);
-        Ok((has_others || !self.state.received(guest)?.is_empty()) && !self.state.address_of(guest)?.is_empty())
+        Ok(has_others || !self.state.received(guest)?.is_empty())
     }
 
     /// Creates a guest with another address, for whom this session also acts. The caller gives them tickets.
