@@ -12,7 +12,7 @@ use holdfast_ledger::storage::tables::Table;
 
 use crate::engine::Order;
 
-/// The maximum number of pages, and of their rows together. The cached tables are indexes with short keys and empty rows.
+/// The maximum number of pages, and of their rows together. The cached tables have short keys, and empty or short rows.
 const PAGES_MAX: usize = 1_024;
 const ROWS_MAX: usize = 65_536;
 /// The maximum number of rows in one page. It has room for the longest page of a list.
@@ -42,6 +42,7 @@ impl PageRequest {
             Table::FreeRuns
                 | Table::FreeStanding
                 | Table::ResaleOffers
+                | Table::ServiceKeys
                 | Table::ShowsByKey
                 | Table::ShowsByStart
                 | Table::TicketsAvailable
