@@ -51,16 +51,20 @@ impl Id {
         bytes[2..].copy_from_slice(&self.0[2..8]);
         u64::from_be_bytes(bytes)
     }
-}
 
-impl fmt::Display for Id {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn with_text<T>(&self, take: impl FnOnce(&str) -> T) -> T {
         const DIGITS: &[u8; 16] = b"0123456789abcdef";
         let mut text = [0; 2 * ID_BYTES];
         for (pair, byte) in text.as_chunks_mut::<2>().0.iter_mut().zip(self.0) {
             (pair[0], pair[1]) = (DIGITS[usize::from(byte >> 4)], DIGITS[usize::from(byte & 15)]);
         }
-        f.write_str(std::str::from_utf8(&text).expect("hex digits are ASCII"))
+        take(std::str::from_utf8(&text).expect("hex digits are ASCII"))
+    }
+}
+
+impl fmt::Display for Id {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.with_text(|text| f.write_str(text))
     }
 }
 
@@ -97,7 +101,7 @@ type Parts = (u64, u32);
 impl Serialize for Id {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
-            return serializer.collect_str(self);
+            return self.with_text(|text| serializer.serialize_str(text));
         }
         let [a, b, c, d, e, f, g, h, last @ ..] = self.0;
         let parts: Parts = (u64::from_le_bytes([a, b, c, d, e, f, g, h]), u32::from_le_bytes(last));
