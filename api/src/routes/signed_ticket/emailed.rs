@@ -80,7 +80,9 @@ impl Pass {
     /// Returns what [`emailed`] returns for an order's payer and tickets, with `others`.
     pub fn of_order(state: &Ledger, rows: &OrderRows) -> Result<Vec<Pass>, StoreError> {
         let (user, now_ms) = (rows.order.user, state.meta().now_ms);
-        let known = match rows.tickets.values().any(|ticket| ticket.allocation.is_some()) {
+        let guest = query::user(state, user)?.and_then(|payer| payer.guest);
+        let may_have_others = guest.is_none_or(|guest| guest.orders + guest.received > 1);
+        let known = match may_have_others && rows.tickets.values().any(|ticket| ticket.allocation.is_some()) {
             true => query::tickets_held_by_payer(state, rows, now_ms, NEWEST_ORDERS_MAX)?.rows,
             false => vec![query::held_in(state, user, rows, now_ms)?],
         };
