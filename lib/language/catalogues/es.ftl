@@ -261,7 +261,7 @@ event-count-free-from-price =
        *[other] { $count } libres, desde { $price }
     }
 event-another-buyer-faster-nothing = Otra persona se ha adelantado, así que aún no hay nada reservado. Elige otros asientos.
-event-another-buyer-faster-nothing-held = Otra persona se ha adelantado, así que aún no hay nada reservado. Hemos elegido los más cercanos al mismo precio: { $place }.
+event-another-buyer-faster-nothing-held = Otra persona se ha adelantado, así que aún no hay nada reservado. Hemos elegido los asientos equivalentes más cercanos: { $place }.
 event-choose-at-least-one-seat = Elige al menos un asiento
 standard = General
 event-one-less-label = Una menos: { $label }
