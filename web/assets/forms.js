@@ -68,9 +68,8 @@ async function race(form, { plan = "", own = "", free = "" }, rest) {
     location.assign(next);
     return true;
   }
-  const page = new DOMParser().parseFromString(changes ? "" : (text ?? ""), "text/html");
   // A visitor who has become a guest has another token.
-  const token = changes?.csrf ?? page.querySelector("[name=csrf]")?.getAttribute("value");
+  const token = answer?.headers.get("form-token");
   if (token) for (const field of document.querySelectorAll("[name=csrf]")) field.setAttribute("value", token);
   if (changes) {
     rest();
@@ -79,7 +78,7 @@ async function race(form, { plan = "", own = "", free = "" }, rest) {
     showLoss(changes, own);
   } else if (!answer || !text || isAway(answer)) {
     rest();
-    showUnsent(form, page);
+    showUnsent(form, new DOMParser().parseFromString(text ?? "", "text/html"));
   } else {
     // Other rejections are rare, and need a whole page.
     form.submit();

@@ -229,11 +229,11 @@ async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     response
 }
 
-/// Returns whether an error page keeps this header of the failed response: cookies, the rate limit, the request id, and
-/// `Retry-After`.
+/// Returns whether an error page keeps this header of the failed response: cookies, the forms' token, the rate limit, the
+/// request id, and `Retry-After`.
 fn is_kept(name: &http::HeaderName) -> bool {
     let name = name.as_str();
-    name == "set-cookie" || name == "retry-after" || name == "x-request-id" || name.starts_with("ratelimit")
+    matches!(name, "set-cookie" | "form-token" | "retry-after" | "x-request-id") || name.starts_with("ratelimit")
 }
 
 /// Extracts the error from a response's extensions or its JSON body.

@@ -120,7 +120,7 @@ pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form
         Some(error) => rejected(&visit, &id, &uri, &form, error).await.into_response(),
         None => guest::if_needed(parts, visit, form, |visit, form| hold_ticked(visit, id, uri, form)).await,
     };
-    if is_in_background { in_background::without_redirect(response) } else { response }
+    if is_in_background { in_background::for_script(response) } else { response }
 }
 
 /// Returns the ticked seats of a form, each with the price that was shown.
@@ -199,7 +199,7 @@ async fn rejected(visit: &Visit, id: &str, uri: &Uri, form: &Form, error: PageEr
         shown => shown?,
     };
     shown.map.ticked = ticked(form);
-    shown.alert = if is_lost {
+    shown.alert = if is_lost && shown.map.is_open {
         let suggestion = shown.map.suggest(visit, &shown.show, &loss).await?;
         shown.map.ticked = suggestion.ticked;
         suggestion.alert

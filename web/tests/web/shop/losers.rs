@@ -10,9 +10,13 @@ use serde_json::{Value, json};
 
 use super::seat_map::{fields, seats, ticked};
 use super::shows::{page, seated_by};
-use crate::browser::Browser;
+use crate::browser::{Browser, Page};
 
 const ROWS: u32 = 20;
+
+fn plan_of(map: &Page) -> String {
+    map.html.split("data-plan=\"").nth(1).and_then(|rest| rest.split('"').next()).expect("a live map").to_string()
+}
 
 #[tokio::test(start_paused = true)]
 async fn losers_at_a_seat_map_share_a_plan_while_its_suggestion_is_free() {
@@ -73,7 +77,7 @@ async fn the_script_gets_the_changed_seats_or_the_checkout_and_a_page_only_for_a
     let show = seated_by(&Client::signed_up(&world.url).await, &["Front"], 1, 6).await;
     let map = format!("{}/seats", page(&show));
     let first = Browser::at(&world.url).get(&map).await.is(200);
-    let plan = first.html.split("data-plan=\"").nth(1).and_then(|rest| rest.split('"').next()).expect("a live map");
+    let plan = &plan_of(&first);
     let all = seats(&first);
     let order = async |wanted: &[String], plan: &str| {
         let browser = Browser::at(&world.url);
@@ -89,6 +93,25 @@ async fn the_script_gets_the_changed_seats_or_the_checkout_and_a_page_only_for_a
     let offered: Vec<_> = all[2..4].iter().map(|seat| seat.split('=').next()).collect();
     assert_eq!((&lost["free"], &lost["ticked"]), (&json!("001111"), &json!(offered)));
     assert_eq!(ticked(&order(&all[1..3], "other").await.is(400)), all[2..4]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_the_sale_a_loser_is_offered_nothing_and_a_new_guest_can_send_the_form_again() {
+    let world = World::fresh().await;
+    let mut show = seated_by(&Client::signed_up(&world.url).await, &["Front"], 1, 6).await;
+    let map = format!("{}/seats", page(&show));
+    let [winner, loser, late] = [(); 3].map(|()| Browser::at(&world.url));
+    let (first, second, third) = (winner.get(&map).await, loser.get(&map).await, late.get(&map).await);
+    let (plan, all) = (plan_of(&first), seats(&first));
+    winner.answer(first, &map, &fields(&all[..1])).await.is(303);
+    show.send("PATCH", "", json!({"saleEndsAt": "2020-01-01T00:00:00Z"})).await.is(200);
+
+    let scripted = |wanted| [fields(wanted), vec![("plan", plan.as_str())]].concat();
+    loser.answer(second, &map, &scripted(&all[..1])).await.has("The sale has ended").has_not("We have chosen");
+    let rejected = late.answer(third, &map, &scripted(&all[4..])).await.is(409);
+    let mut again = fields(&all[4..]);
+    again.push(("csrf", rejected.headers["form-token"].to_str().unwrap()));
+    late.post(&map, &again).await.is(409).has("The sale has ended");
 }
 
 #[tokio::test(start_paused = true)]
