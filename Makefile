@@ -55,7 +55,7 @@ MUTANT_TESTS = export $(QUICK_ROCKSDB) CARGO_INCREMENTAL=0 && $(IN_MUTANTS) RUST
 # Calls the command of dev/mutation that follows, with the directory and the program of each built test.
 WITH_MUTANT_TESTS = sed -n 's|.*"manifest_path":\("[^"]*\)/Cargo.toml".*"test":true},"features".*"executable":\("[^"]*"\).*|\1" \2|p' \
 	"$(MUTANTS)/built.json" | sort | xargs $(MUTATE)
-MUTANT_OPTIONS = "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/debug/sim" $(OPTIONS)
+MUTANT_OPTIONS = "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/sim/sim" $(OPTIONS)
 # The long suites install the newest broker. Everything else starts the system's, whichever suites have run before.
 SYSTEM_TOOLS := $(or $(HOLDFAST_TOOLS),$(CARGO_TARGET_DIR)/tools/system)
 # `make -n` would start a step that names `$(MAKE)`.
@@ -235,10 +235,11 @@ upgrade-test: tools-check
 	@$(LINK_TESTED)
 	HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(TESTED) $(IGNORED_TESTS) -E 'test(a_released_cluster)'
 
-# Copies the code with a switch for each removal, and builds its simulator.
+# Copies the code with a switch for each removal, and builds its simulator. A changed check is compiled incrementally.
 mutants-build: setup
 	$(MUTATE) copy "$(MUTANTS)"
-	$(IN_MUTANTS) $(MADSIM) cargo build --config dev/mutation/build.toml --locked --target-dir ../target/sim -p holdfast-sim
+	$(IN_MUTANTS) $(MADSIM) cargo build --profile sim --locked --target-dir ../target/sim -p holdfast-sim \
+		--config 'profile.sim.package.holdfast-sim.incremental=true' --config 'profile.sim.package.holdfast-sim.codegen-units=64'
 
 # Removes each step of the safety arguments in dev/mutation/safety.txt, and requires that a seed or a test fails.
 mutants-safety: mutants-build
