@@ -241,6 +241,9 @@ async fn work(
         let finding = |text| Finding { class: Class::Safety, check: Some(workload.name()), text };
         progress.add(wrong.expect("a panic ends the run").into_iter().map(finding));
     }
+    if evidence.events.at_rest {
+        progress.add(world.drill_broker().await);
+    }
 }
 
 /// Waits, within bounds, until the healed cluster has finished all work. Returns whether it has a leader.

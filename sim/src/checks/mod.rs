@@ -34,6 +34,7 @@ mod venue;
 
 use std::collections::BTreeMap;
 
+pub use events::relay;
 use evidence::{End, Evidence};
 
 use crate::clients::request::Request;
@@ -74,13 +75,15 @@ const MONEY: Option<WorldKind> = Some(WorldKind::Money);
 const SHOP: Option<WorldKind> = Some(WorldKind::Shop);
 
 /// The checks that are made during a run, and the work that must end after it. Seeds of `cluster` reach all of them.
-pub const DURING_THE_RUN: [&str; 11] = [
+pub const DURING_THE_RUN: [&str; 13] = [
     "votes",
     "leaders",
     "commits",
     "successors",
     "writes",
     "progress",
+    "relay",
+    "broker drill",
     "failover",
     "archives",
     "raises",

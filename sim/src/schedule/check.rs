@@ -86,6 +86,7 @@ impl Schedule {
             "cluster.election_timeout_ms: 160 to 8000, and no heartbeat_ms".into(),
         );
         expect(self.cluster.snapshot_entries > 0, "cluster.snapshot_entries: above 0".into());
+        expect(self.cluster.broker_drill <= 20, "cluster.broker_drill: at most 20".into());
         expect(self.cluster.sweep_rows <= 1_000, "cluster.sweep_rows: at most 1000".into());
         let versions = SERVED_MIN..=Versions::SHIPPED.max;
         expect(

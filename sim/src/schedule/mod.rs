@@ -232,6 +232,9 @@ pub struct Cluster {
     /// ledger's default.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub sweep_rows: u32,
+    /// The number of mishaps that strike the broker once the run is at rest, in a drill. The seed draws them.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub broker_drill: u32,
     /// The interval at which the leader archives its log, in milliseconds. 0 for no archive.
     #[serde(default, skip_serializing_if = "is_none_ms")]
     pub archive_ms: u64,

@@ -4,16 +4,18 @@
 //! that both believe to lead relay at the same time. Failures of single messages come from their own random stream. The
 //! schedule decides when the broker is down, wiped or restored from a copy.
 //!
-//! The broker itself takes no time. A late publish is one of its faults.
+//! The broker itself takes no time, except in a [drill](super::broker_drill). A late publish is one of its faults.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_events::broker::{BrokerError, DEAD_STREAM, SharedBroker, Stored, ledger_stream};
+use holdfast_events::broker::{BrokerError, DEAD_STREAM, Message, SharedBroker, Stored, StreamSettings, ledger_stream};
 use holdfast_events::memory::{Faults, Image, Memory};
 use parking_lot::Mutex;
+use tokio::sync::watch;
 
+use super::relays::Publishing;
 use crate::random::number;
 use crate::trace::Trace;
 
@@ -29,6 +31,7 @@ pub struct SimBroker {
     broker: Memory,
     trace: Arc<Trace>,
     held: Mutex<BrokerState>,
+    pub(super) publishing: watch::Sender<Publishing>,
 }
 
 #[derive(Default)]
@@ -39,11 +42,14 @@ struct BrokerState {
     images: BTreeMap<u32, Image>,
     /// The highest number that the ledger's stream ever had before a loss, by lineage.
     ended: BTreeMap<u16, u64>,
+    /// How long a relay waits for the acknowledgement of a publish.
+    response_time: Option<Duration>,
 }
 
 impl SimBroker {
     pub fn new(seed: u64, trace: Arc<Trace>) -> SimBroker {
-        SimBroker { broker: Memory::new(number(seed, "broker"), MESSAGES_MAX), trace, held: Mutex::default() }
+        let broker = Memory::new(number(seed, "broker"), MESSAGES_MAX);
+        SimBroker { broker, trace, held: Mutex::default(), publishing: watch::Sender::new(Publishing::usual()) }
     }
 
     /// Returns the broker for publishers and consumers.
@@ -99,6 +105,42 @@ impl SimBroker {
     pub async fn remove(&self, stream: &str) -> Result<bool, BrokerError> {
         self.note_ends();
         self.broker().connect().await?.remove(stream).await
+    }
+
+    /// Deletes one message, and keeps the later ones.
+    pub(super) fn lose(&self, lineage: u16, seq: u64) {
+        self.broker.lose(&ledger_stream(lineage), seq);
+    }
+
+    /// Restarts the broker with these messages in a lineage's stream, which begins at `first`.
+    pub(super) async fn replace(&self, lineage: u16, first: u64, messages: Vec<Stored>) {
+        self.remove(&ledger_stream(lineage)).await.expect("the broker is up");
+        let connection = self.broker().connect().await.expect("the broker is up");
+        connection.ensure(&StreamSettings::ledger(lineage, first)).await.expect("the broker is up");
+        for stored in messages {
+            self.append(lineage, stored.message).await;
+        }
+        self.lose_end(0);
+    }
+
+    /// Publishes a message without a condition.
+    pub(super) async fn append(&self, lineage: u16, message: Message) {
+        let connection = self.broker().connect().await.expect("the broker is up");
+        let sent = connection.publish(&ledger_stream(lineage), message, None).await;
+        sent.expect("the stream exists").await.expect("it has no faults");
+    }
+
+    /// Restarts the broker with its content, so that no late publish arrives any more.
+    pub(super) fn forget_late_publishes(&self) {
+        self.broker.restore(self.broker.image());
+    }
+
+    pub(super) fn response_time(&self) -> Option<Duration> {
+        self.held.lock().response_time
+    }
+
+    pub(super) fn set_response_time(&self, time: Option<Duration>) {
+        self.held.lock().response_time = time;
     }
 
     fn note_ends(&self) {

@@ -15,7 +15,6 @@ use holdfast_raft::node::{Node, Options, Start};
 use holdfast_raft::settings::Settings;
 use holdfast_raft::storage::StorageSettings;
 use holdfast_raft::transport::sim::SimNetwork;
-use holdfast_relay::publisher::StatusWatch;
 use parking_lot::Mutex;
 
 use super::archive::Archive;
@@ -31,6 +30,7 @@ use super::listeners::{HeardEvents, RecordedEmail, TicketCopy};
 use super::members::{Members, http_addr, ip};
 use super::network::NetworkFaults;
 use super::observer::{Observed, Stop};
+use super::relays::RelayWitness;
 use super::triggers::Triggers;
 use crate::checks::lineages::EndedLineages;
 use crate::random::number as stream_number;
@@ -160,8 +160,8 @@ pub struct Environment {
     /// The machines that exist now.
     pub members: Members,
     pub live: Mutex<BTreeMap<u32, Node>>,
-    /// The status of each machine's relay, from its last life.
-    pub relays: Mutex<BTreeMap<u32, StatusWatch>>,
+    /// Each machine's relay, from its last life.
+    pub relays: Mutex<BTreeMap<u32, Arc<RelayWitness>>>,
     pub observed: Mutex<Observed>,
 }
 

@@ -14,8 +14,6 @@ use holdfast_raft::identity::{Identity, MemberId};
 use holdfast_raft::membership_plan::ChangeRefusal;
 use holdfast_raft::node::{Consistency, JoinRequest, ManageError, Node, Options, Start};
 use holdfast_raft::types::Intent;
-use holdfast_relay::outbox::NodeOutbox;
-use holdfast_relay::publisher::{self, Relay};
 use madsim::net::Endpoint;
 use tokio::time::sleep;
 
@@ -23,7 +21,7 @@ use super::clocks::{EPOCH_MS, elapsed};
 use super::environment::{Environment, key_seed, options};
 use super::members::http_addr;
 use super::rpc::{self, Admit};
-use super::{archiving, restore};
+use super::{archiving, relays, restore};
 
 /// How long a new machine waits for one member's response before it asks the next.
 const ADMISSION_WAIT: Duration = Duration::from_secs(2);
@@ -66,7 +64,7 @@ pub async fn run(env: Arc<Environment>, number: u32) {
         async move { if is_serving { response.await } else { rpc::not_ready() } }
     };
     rpc::serve(&endpoint, node.clone(), respond);
-    tokio::spawn(relay(env.clone(), number, node.clone()));
+    tokio::spawn(relays::run(env.clone(), number, node.clone()));
     tokio::spawn(observe(env.clone(), number, node.clone()));
     if let Some(interval) = env.archive_interval {
         tokio::spawn(archiving::run(env.clone(), number, node.clone(), interval));
@@ -146,22 +144,6 @@ fn app(env: &Environment, number: u32, node: Node) -> App {
         ..holdfast_api::Settings::default()
     };
     App::new(node, signing_key(env.seed, number), settings)
-}
-
-/// Runs the machine's relay with short timeouts, so that a short run sees it fail and start again often.
-async fn relay(env: Arc<Environment>, number: u32, node: Node) {
-    let settings = publisher::Settings {
-        window_max: 32,
-        ack_timeout: Duration::from_secs(1),
-        mirror_events: 128,
-        mirror_interval: Duration::from_secs(1),
-        backoff_max: Duration::from_secs(1),
-        stopped_backoff: Duration::from_secs(2),
-        ..publisher::Settings::default()
-    };
-    let relay = Relay::new(NodeOutbox::new(node), env.broker.broker(), settings);
-    env.relays.lock().insert(number, relay.watch());
-    relay.run().await;
 }
 
 /// Publishes a public key of the machine, as soon as there is a leader.

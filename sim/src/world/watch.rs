@@ -77,6 +77,7 @@ impl World {
             self.update_records(&statuses);
             self.check_clocks(&statuses);
             self.archive_events(&statuses);
+            self.check_relays();
             let had_leader = std::mem::replace(&mut has_leader, self.has_working_leader(&statuses));
             if !has_leader && self.clients.are_working() {
                 let outages = &mut self.env.observed.lock().outages;

@@ -2,6 +2,7 @@
 //! emails and the mirror are compared with that list.
 
 mod emails;
+pub mod relay;
 
 use std::collections::{BTreeMap, BTreeSet};
 

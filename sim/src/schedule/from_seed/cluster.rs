@@ -31,6 +31,7 @@ pub(super) fn draw(seed: u64, nodes: u32, world: WorldKind) -> Cluster {
         // The short ones end during an outage of the broker, and before it gets an old copy back.
         outbox_retention_ms: sometimes(rng, 0.4, 200..=20_000),
         sweep_rows: sometimes(rng, 0.6, 1..=10),
+        broker_drill: 0,
         archive_ms: 0,
         version: None,
         old_version: None,

@@ -19,7 +19,7 @@ mod workload;
 use rand::seq::IndexedRandom;
 
 use super::{FaultKind, Program, Schedule, ScheduledFault, Target, VERSION};
-use crate::random::stream;
+use crate::random::{sometimes, stream};
 
 /// What a seed runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
@@ -149,6 +149,9 @@ pub fn from_seed(seed: u64, size: Size) -> Schedule {
         WorldKind::Money | WorldKind::Feature => Some(vec![Program::Payments]),
         WorldKind::Shop => None,
     };
+    if kind.world() == WorldKind::Cluster && !schedule.safety_only {
+        schedule.cluster.broker_drill = sometimes(&mut stream(seed, "has broker drill"), 0.3, 3..=5);
+    }
     match kind {
         Kind::Dense | Kind::Reckless | Kind::Money | Kind::Shop => faults::add(&mut schedule, kind.world()),
         Kind::Storage => storage::add(&mut schedule),
