@@ -362,6 +362,8 @@ pub struct ShowEvidence {
     pub listings: BTreeMap<String, ListingEnd>,
     /// The listings of resales, each with the ticket that it replaces.
     pub resale_of: BTreeMap<String, String>,
+    /// The orders of seasons, each with the number of its seats.
+    pub season_seats: BTreeMap<String, usize>,
 }
 
 impl ShowEvidence {

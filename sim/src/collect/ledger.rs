@@ -114,6 +114,7 @@ pub(super) fn read_ledger(
                 total_minor: order.total_minor(),
                 refund_request: query::refund_request(state, id, &order)?.map(|request| request_end(&request)),
             };
+            evidence.shows.season_seats.extend(order.season().map(|season| (text(id), season.seats.len())));
             evidence.orders.insert(id.to_string(), end);
         }
     }
