@@ -57,10 +57,10 @@ pub fn work_in_progress(world: &World) -> Option<String> {
         return Some(format!("n{number} is not ready: {:?}", node.readiness()));
     }
     let (number, node) = live.iter().next()?;
-    let awaits_transfer = peek(node, awaits_transfer)?;
+    let payout_work = peek(node, payout_work)?;
     let meta = peek(node, |state| Ok(state.meta().clone()))?;
-    let is_reconciled = peek(node, |state| Ok(is_reconciled(state)? && knows_lost_refunds(state, world)?))?;
-    let unheard = peek(node, |state| unheard_mishap(state, world))?;
+    let is_reconciled = peek(node, is_reconciled)?;
+    let unheard = peek(node, |state| unheard_money(state, world))?;
     let is_servable = node.is_servable();
     let for_people = peek(node, refunds_for_people)?;
     let has_failed_capture = peek(node, has_failed_capture)?;
@@ -78,8 +78,8 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     if has_failed_capture {
         return Some("a capture has failed, and is not retried".into());
     }
-    if awaits_transfer {
-        return Some("a seller waits for a requested transfer".into());
+    if let Some(work) = payout_work {
+        return Some(work.into());
     }
     if world.env.bank.is_busy() {
         return Some("a request to the bank is on its way".into());
@@ -98,7 +98,7 @@ pub fn work_in_progress(world: &World) -> Option<String> {
         return Some("the restored ledger is not reconciled with the bank".into());
     }
     if let Some(intent) = unheard {
-        return Some(format!("the ledger has not followed the mishaps of {intent}"));
+        return Some(format!("the ledger has not followed the refunds and disputes of {intent}"));
     }
     if !is_servable {
         return Some(format!("the migration is at {:?}", meta.shows.migration));
@@ -135,9 +135,15 @@ fn undelivered(state: &State<StateStore>, world: &World) -> Result<Option<String
         .find_map(open))
 }
 
-fn awaits_transfer(state: &State<StateStore>) -> Result<bool, StoreError> {
-    let requested = query::balances(state, query::BalanceFilter::Requested, None, 1)?;
-    Ok(state.payout_control()?.may_transfer() && !requested.rows.is_empty())
+/// Describes what sellers wait for.
+fn payout_work(state: &State<StateStore>) -> Result<Option<&'static str>, StoreError> {
+    let (control, requested) = (state.payout_control()?, query::balances(state, BalanceFilter::Requested, None, 1)?);
+    let work = [
+        (control.may_transfer() && !requested.rows.is_empty(), "a seller waits for a requested transfer"),
+        (!query::payout_account_tasks(state, 1)?.is_empty(), "a seller waits for their account"),
+        (query::has_payouts(state) && control.compare_since_ms().is_some(), "the restored payouts are not compared"),
+    ];
+    Ok(work.into_iter().find_map(|(is_open, what)| is_open.then_some(what)))
 }
 
 fn has_failed_capture(state: &State<StateStore>) -> Result<bool, StoreError> {
@@ -161,31 +167,14 @@ fn is_reconciled(state: &State<StateStore>) -> Result<bool, StoreError> {
     Ok(!is_refunding && state.deployment()?.unreconciled_from.is_none())
 }
 
-/// Returns whether a restored ledger has found the refunds of its complete orders that the provider paid after the
-/// backup.
-fn knows_lost_refunds(state: &State<StateStore>, world: &World) -> Result<bool, StoreError> {
-    if state.meta().lineage == 0 {
-        return Ok(true);
-    }
-    for (intent, line) in &world.env.bank.lines() {
-        // A lost dispute takes the place of the refunds that were pending.
-        if line.refunded_minor() == 0 || line.dispute == Some(DisputeStatus::Lost) {
-            continue;
-        }
-        let payment = captured_payment(state, intent, &line.order)?;
-        if payment.is_some_and(|it| it.status == PaymentStatus::Captured && it.refunded_minor < line.refunded_minor()) {
-            return Ok(false);
-        }
-    }
-    Ok(true)
-}
-
-/// Returns a charge whose refunds or dispute the provider has changed, and the ledger has not followed yet.
-fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<String>, StoreError> {
-    if !world.env.has_mishaps {
+/// Returns a charge whose refunds or dispute the ledger has not followed yet: those of a mishap, or of an earlier lineage.
+fn unheard_money(state: &State<StateStore>, world: &World) -> Result<Option<String>, StoreError> {
+    let is_restored = state.meta().lineage > 0;
+    if !world.env.has_mishaps && !is_restored {
         return Ok(None);
     }
-    for (intent, line) in world.env.bank.lines().into_iter().filter(|(_, line)| line.mishap_ns.is_some()) {
+    let may_be_news = |line: &Line| line.mishap_ns.is_some() || is_restored && !line.refunds.is_empty();
+    for (intent, line) in world.env.bank.lines().into_iter().filter(|(_, line)| may_be_news(line)) {
         let Some(payment) = captured_payment(state, &intent, &line.order)? else {
             match query::lost_charge(state, &intent)? {
                 Some(lost) if !has_heard(lost.journal(), lost.dispute, &line) => {
