@@ -18,6 +18,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::cast::Cast;
 use crate::checks::evidence::Evidence;
+use crate::checks::requests::PaymentsEvidence;
 use crate::checks::room_evidence::RoomEvidence;
 use crate::checks::{self, lineages, linearizability};
 use crate::clients::client::{Client, Clients};
@@ -25,7 +26,7 @@ use crate::clients::walkers::Walkers;
 use crate::collect;
 use crate::finding::{Class, Finding};
 use crate::report::{Progress, Report, report};
-use crate::schedule::Schedule;
+use crate::schedule::{Program, Schedule};
 use crate::setup::{FORMING_MAX, configuration, environment};
 use crate::trace::Trace;
 use crate::workload::{Workload, Workloads};
@@ -217,6 +218,7 @@ async fn work(
             async move { bank.cause_mishaps(rng, pause_ms, || !clients.are_working()).await },
         ));
     }
+    let reconciling = madsim::task::spawn(world.clone().reconcile_during_work(schedule.clone()));
     let faults = schedule.faults.iter().cloned();
     watching.extend(faults.map(|fault| madsim::task::spawn(world.clone().carry_out(fault, began))));
     let end = began + Duration::from_millis(schedule.duration_ms) + Duration::from_millis(1);
@@ -230,10 +232,6 @@ async fn work(
         false => recover(world, working, schedule, progress).await,
     };
     let evidence = Arc::new(evidence(world, schedule, has_recovered).await);
-    let survey = linearizability::survey(&evidence);
-    *progress.searched.lock() = (survey.tickets, survey.undecided);
-    progress.add(checks::judge(&evidence));
-    world.env.observed.lock().judged.extend(checks::judged(&evidence));
     for Team { workload, machines } in teams.iter().filter(|_| has_recovered) {
         let (number, machine) = machines.last().expect("a team has a machine for its check").clone();
         let (own, clients, evidence) = (workload.clone(), world.clients.clone(), evidence.clone());
@@ -244,6 +242,16 @@ async fn work(
     if evidence.events.at_rest {
         progress.add(world.drill_broker().await);
     }
+    let mut evidence = Arc::unwrap_or_clone(evidence);
+    // This comes last, because it ends the payments service.
+    if evidence.events.at_rest && world.env.services.contains(&Program::Payments) {
+        let during_work = reconciling.await.expect("a panic ends the run");
+        evidence.payments.audit = world.audit().await.map(|at_rest| [during_work, at_rest].concat());
+    }
+    let survey = linearizability::survey(&evidence);
+    *progress.searched.lock() = (survey.tickets, survey.undecided);
+    progress.add(checks::judge(&evidence));
+    world.env.observed.lock().judged.extend(checks::judged(&evidence));
 }
 
 /// Waits, within bounds, until the healed cluster has finished all work. Returns whether it has a leader.
@@ -293,7 +301,9 @@ async fn evidence(world: &World, schedule: &Schedule, has_recovered: bool) -> Ev
     }
     let (calls, lost) = lineages::split(world.clients.history.calls().clone(), &ended_lineages);
     let (policy, collected) = (configuration(schedule).policy, collect::collect(world).await);
+    let (setup, log) = (schedule.cluster.payments, world.env.bank.log.all());
     Evidence {
+        payments: PaymentsEvidence { setup, is_calm: setup.is_calm && schedule.faults.is_empty(), log, audit: None },
         rooms: RoomEvidence { clock_error_ms: schedule.clock_error_ms(), ..world.clients.rooms.lock().clone() },
         exchanges: world.clients.exchanges.lock().clone(),
         decisions: world.clients.decisions.lock().clone(),

@@ -83,7 +83,8 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
                 trace.clone(),
                 triggers.clone(),
             )
-            .with_troubles(schedule.workload.walk.as_ref().map_or(0, |walk| walk.trouble_percent)),
+            .with_troubles(schedule.workload.walk.as_ref().map_or(0, |walk| walk.trouble_percent))
+            .with_setup(schedule.cluster.payments),
         ),
         services: schedule.cluster.services.clone().unwrap_or(Program::ALL.into()),
         service_fault_permille: AtomicU32::new(0),

@@ -91,6 +91,7 @@ pub struct Evidence {
     /// The states through which the journal of each payment has gone in each lineage.
     pub journals: Journals,
     pub payouts: super::payout_evidence::PayoutEvidence,
+    pub payments: super::requests::PaymentsEvidence,
     pub shows: ShowEvidence,
     pub rooms: RoomEvidence,
     pub venue: VenueEvidence,

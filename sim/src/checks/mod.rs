@@ -21,6 +21,7 @@ mod locks;
 pub mod payout_evidence;
 mod payouts;
 mod policy;
+pub mod requests;
 pub mod responses;
 mod room;
 pub mod room_evidence;
@@ -142,6 +143,14 @@ pub const CHECKS: &[Check] = &[
     safety("movements", journal::movements, MONEY, has_journals_at_rest),
     safety("journals", journal::journals, MONEY, |it| it.journals.values().any(|states| states.len() > 1)),
     safety("debts", journal::debts, MONEY, |it| has_journals_at_rest(it) && it.has("refund:recorded")),
+    safety(
+        "reconciliation",
+        |it| it.payments.audit.clone().unwrap_or_default(),
+        MONEY,
+        |it| it.payments.audit.is_some(),
+    ),
+    safety("retries", requests::retries, MONEY, |it| !it.payments.log.is_empty()),
+    safety("calm payments", requests::calm_payments, FEATURE, |it| it.payments.is_calm),
     modelled(safety("transfers", payouts::transfers, MONEY, |it| !it.payouts.transfers.is_empty())),
     modelled(safety("deliveries", |it| it.payouts.unsent(), MONEY, |it| !it.payouts.deliveries.is_empty())),
     safety("resales", trading::refunds::resales, MONEY, |it| it.has("resale:sold")),

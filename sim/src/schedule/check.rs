@@ -98,6 +98,7 @@ impl Schedule {
             format!("cluster.old_version: {FIRST} to {}", SERVED_MIN - 1),
         );
         wrong.extend(self.cluster.knobs.problems());
+        wrong.extend(self.cluster.payments.problems());
         wrong.extend(work.shows.iter().flat_map(Shows::problems));
         wrong.extend(work.trading.iter().flat_map(Trading::problems));
         wrong.extend(work.box_office.iter().flat_map(BoxOffice::problems));

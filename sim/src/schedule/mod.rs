@@ -12,6 +12,7 @@ pub mod families;
 mod fault;
 pub mod from_seed;
 mod knobs;
+mod payments;
 mod plain;
 pub mod planted;
 mod pressing;
@@ -31,6 +32,7 @@ use xxhash_rust::xxh3::xxh3_64;
 pub use box_office::BoxOffice;
 pub use fault::{COPIES, Corruption, FaultKind, Part, Program, STEPS, ScheduledFault, Scope, Target};
 pub use knobs::{Configuration, Knobs};
+pub use payments::{Payments, Webhooks};
 pub use pressing::Pressing;
 pub use shows::{Room, Shows};
 pub use trading::Trading;
@@ -255,6 +257,8 @@ pub struct Cluster {
     /// The services that run; by default all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub services: Option<Vec<Program>>,
+    #[serde(default, skip_serializing_if = "Payments::is_default")]
+    pub payments: Payments,
     #[serde(default, skip_serializing_if = "Knobs::is_empty")]
     pub knobs: Knobs,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -7,6 +7,7 @@
 
 pub mod archive;
 mod archiving;
+pub mod audit;
 pub mod backup;
 pub mod backup_store;
 pub mod bank;
@@ -36,6 +37,7 @@ pub mod network;
 pub mod observer;
 mod old_data;
 mod operator;
+mod payments_service;
 mod points;
 mod preference;
 mod probe;
@@ -43,6 +45,7 @@ mod read_times;
 mod records;
 pub mod relays;
 mod replay;
+pub mod request_log;
 mod restore;
 pub mod rpc;
 mod scripts;

@@ -25,6 +25,7 @@ use super::environment::Environment;
 use super::hard_states::HardState;
 use super::members::http_addr;
 use super::outside;
+use super::request_log::Act;
 use super::rpc::{HttpCall, HttpResponse};
 use crate::random::stream;
 use crate::reach::{Area, report_name};
@@ -124,7 +125,11 @@ impl Api for ServiceClient {
     fn call(&self, request: Request<Bytes>) -> BoxFuture<'_, Result<Response<Bytes>, Unreachable>> {
         async move {
             let node = self.node.load(Ordering::Relaxed);
-            let call = call(&request);
+            let mut call = call(&request);
+            if call.path.starts_with("/api/services/payments") || call.path.starts_with("/api/services/lost-charges") {
+                call.path = call.path.replace("limit=100", &format!("limit={}", self.env.bank.setup.page_rows));
+            }
+            self.env.bank.log.begin(Act::Call, format_args!("{} {}", call.method, call.path));
             let fate = self.draw_fate(node, &call);
             self.env.triggers.reach("service_call", 0);
             let report = (call.method != "GET").then(|| call.clone());

@@ -17,10 +17,7 @@ use holdfast_ledger::command::{Command, Service as LedgerService};
 use holdfast_services::client::Signed;
 use holdfast_services::key::ServiceKey;
 use holdfast_services::notifications::{Notifications, RetrySettings, SentLog, Settings};
-use holdfast_services::payments::account::AccountWatch;
-use holdfast_services::payments::captures::FailedCaptures;
-use holdfast_services::payments::follow::{DURABLE as PAYMENTS, EventHandler};
-use holdfast_services::payments::{self, Saga};
+use holdfast_services::payments::follow::DURABLE as PAYMENTS;
 use parking_lot::Mutex;
 use rand::RngExt;
 use rand::rngs::SmallRng;
@@ -38,17 +35,10 @@ use crate::schedule::{COPIES, Program};
 /// Messages without an acknowledgement within this time are delivered again, perhaps to another copy.
 const ACK_WAIT: Duration = Duration::from_secs(3);
 const RETRY_MIN: Duration = Duration::from_millis(100);
-const RETRY_MAX: Duration = Duration::from_secs(2);
-/// The age from which the payments service looks for a payment by itself, in milliseconds of ledger time. Events report
-/// the younger ones.
-const SWEEP_AGE_MS: u64 = 500;
-/// The interval at which the payments service looks for a restore, and for lost charges.
-const RECOVERY_INTERVAL: Duration = Duration::from_millis(500);
-const ACCOUNT_INTERVAL: Duration = Duration::from_secs(8);
-const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(400);
+pub(super) const RETRY_MAX: Duration = Duration::from_secs(2);
 /// The longest delay of the email about an unpaid lock. That of production would outlast a run.
 const LOCK_EMAIL_DELAY: Duration = Duration::from_secs(3);
-const INBOX_ENTITIES_MAX: usize = 10_000;
+pub(super) const INBOX_ENTITIES_MAX: usize = 10_000;
 /// The number of email ids that one instance stores.
 const NAMES_MAX: u64 = 10_000;
 /// The durable name of the consumer that receives all events.
@@ -104,73 +94,24 @@ pub async fn run(env: Arc<Environment>, program: Program, copy: u32) {
     }
     env.trace.note(format_args!("{} {copy} starts", program.name()));
     match program {
-        Program::Payments => carry_payments(env, copy).await,
+        Program::Payments => super::payments_service::run(env, copy).await,
         Program::Notifications => notify(env, copy).await,
         Program::Mirror => mirror(env, copy).await,
     }
 }
 
-async fn signed(env: &Arc<Environment>, key: ServiceKey, copy: u32) -> Signed {
+pub(super) async fn signed(env: &Arc<Environment>, key: ServiceKey, copy: u32) -> Signed {
     let remote = ServiceClient::new(env, copy).await;
     let clock = remote.clock();
     let audience = holdfast_api::Settings::default().issuer;
     Signed::new(Arc::new(remote), key, audience, clock)
 }
 
-fn settings(durable: &str, filter: Option<String>) -> consumer::Settings {
+pub(super) fn settings(durable: &str, filter: Option<String>) -> consumer::Settings {
     let mut settings = consumer::Settings::new(durable, filter);
     settings.ack_wait = ACK_WAIT;
     (settings.retry_min, settings.retry_max) = (RETRY_MIN, RETRY_MAX);
     settings
-}
-
-async fn carry_payments(env: Arc<Environment>, copy: u32) {
-    let api = signed(&env, payments_key(&env), copy).await;
-    // The backoffs and intervals of production would outlast the time that a run has for coming to rest.
-    let pauses = payments::BackoffSettings {
-        longest: RETRY_MAX,
-        waiting: RETRY_MAX,
-        pending_refund: RETRY_MAX,
-        transfer: RETRY_MAX,
-        lost_refund: RETRY_MAX,
-        ..payments::BackoffSettings::default()
-    };
-    let saga_settings = payments::Settings {
-        sweep_age_ms: SWEEP_AGE_MS,
-        recovery_interval: RECOVERY_INTERVAL,
-        account_interval: ACCOUNT_INTERVAL,
-        heartbeat_interval: HEARTBEAT_INTERVAL,
-        pauses,
-        ..payments::Settings::default()
-    };
-    let saga = Saga::new(api.clone(), env.bank.clone(), saga_settings);
-    let captures = FailedCaptures { api: api.clone(), provider: env.bank.clone(), saga: saga.clone() };
-    let account = AccountWatch { api, provider: env.bank.clone(), saga: saga.clone(), has_webhooks: false };
-    let (account, watching) = account.start();
-    let webhooks = async {
-        if !env.has_mishaps {
-            return;
-        }
-        // Like the provider's retries, the webhooks that a dead instance has missed come again.
-        let mut delivered = 0;
-        loop {
-            sleep(RETRY_INTERVAL).await;
-            delivered += env.bank.webhooks(delivered).into_iter().take_while(|id| account.enqueue(id.clone())).count();
-        }
-    };
-    let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
-    let follow = EventHandler { saga: saga.clone() };
-    let settings = settings(PAYMENTS, Some(wire::filter("payment")));
-    let consumer = Consumer::new(env.broker.broker(), settings, inbox, follow);
-    let (_never, stop) = watch::channel(false);
-    futures_util::future::join5(
-        consumer.run(stop),
-        saga.run(std::future::pending()),
-        watching,
-        webhooks,
-        captures.run(),
-    )
-    .await;
 }
 
 async fn notify(env: Arc<Environment>, copy: u32) {

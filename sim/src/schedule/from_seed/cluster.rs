@@ -38,6 +38,7 @@ pub(super) fn draw(seed: u64, nodes: u32, world: WorldKind) -> Cluster {
         heartbeat_ms: None,
         election_timeout_ms: None,
         services: None,
+        payments: Default::default(),
         knobs: Knobs::draw(&mut stream(seed, "knobs"), knobs_probability),
         links: links(&mut stream(seed, "links"), nodes),
         disks: disks(&mut stream(seed, "disks"), nodes),

@@ -12,7 +12,8 @@ use crate::generator::steps::TOPICS;
 use crate::generator::world::HOUR_MS;
 use crate::random::{magnitude, sometimes, stream};
 use crate::schedule::{
-    BoxOffice, COPIES, FaultKind, Load, Pressing, Program, Room, Schedule, Shows, Target, Trading, Walk,
+    BoxOffice, COPIES, FaultKind, Load, Payments, Pressing, Program, Room, Schedule, Shows, Target, Trading, Walk,
+    Webhooks,
 };
 
 /// Changes the workload, and adds the faults without which the conflict is rare.
@@ -25,6 +26,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Typed, full_show),
     (Group::Walks, failing_refunds),
     (Group::Typed, trading),
+    (Group::Calm, calm_cards),
     (Group::Walks, balances),
     (Group::Typed, holds),
     (Group::Typed, payouts),
@@ -37,6 +39,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Rooms, room),
     (Group::Typed, payouts),
     (Group::Typed, cancellation),
+    (Group::Calm, calm_redirects),
     (Group::Walks, any_topics),
     (Group::Walks, balances),
     (Group::Typed, operators),
@@ -50,6 +53,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Walks, lost_charges),
     (Group::Typed, full_show),
     (Group::Typed, festival),
+    (Group::Calm, calm_cards),
     (Group::Alone, waiting_emails),
     (Group::Walks, any_topics),
 ];
@@ -59,6 +63,8 @@ enum Group {
     Typed,
     /// It shares its run with no other.
     Alone,
+    /// Nor has it any fault.
+    Calm,
     /// It needs three nodes.
     Rooms,
     /// It begins with old data.
@@ -86,6 +92,9 @@ pub(super) fn add(schedule: &mut Schedule) {
         others.choose(rng).expect("there are some")(rng, schedule);
     }
     prepare(rng, schedule);
+    if group == Group::Calm {
+        return;
+    }
     let own = std::mem::take(&mut schedule.faults);
     faults::add(schedule, WorldKind::Feature);
     // A restore would undo the setup of a short run, unless the feature asks for one.
@@ -284,6 +293,29 @@ fn clock_far_ahead(rng: &mut SmallRng, schedule: &mut Schedule) {
     let (node, by_ms) = (Target::Node(1), magnitude(rng, 3 * HOUR_MS..=10_000 * HOUR_MS) as i64);
     push(schedule, rng.random_range(QUIET_MS..1_500), 1, FaultKind::ClockJump { node, by_ms });
     push(schedule, rng.random_range(12_000..13_500), 1, FaultKind::ClockJump { node, by_ms: -by_ms });
+}
+
+/// Nothing fails, so the payments service has to be prompt and frugal. One instance stops on the way.
+fn calm(rng: &mut SmallRng, schedule: &mut Schedule, buyers: u32) -> Payments {
+    plain_sale(rng, &mut schedule.workload, buyers);
+    let work = &mut schedule.workload;
+    (work.think_ms, work.tickets, work.bulk, work.together_percent) = (200, 80, 80, 0);
+    (schedule.duration_ms, schedule.cluster.knobs) = (4_000, Default::default());
+    let (stop_ms, has_standby) = (rng.random_range(3_000..3_500), rng.random_ratio(1, 3));
+    Payments { is_calm: true, is_stripe: true, has_standby, stop_ms, ..Payments::default() }
+}
+
+/// Cards pay at once, and in some runs wait for a slot.
+fn calm_cards(rng: &mut SmallRng, schedule: &mut Schedule) {
+    let in_hand_max = if rng.random() { 2 } else { 256 };
+    schedule.cluster.payments = Payments { in_hand_max, ..calm(rng, schedule, 5) };
+}
+
+/// Payments wait for their buyers. The sweeps are frequent, so only backoffs limit the polls.
+fn calm_redirects(rng: &mut SmallRng, schedule: &mut Schedule) {
+    let webhooks = if rng.random_ratio(2, 3) { Webhooks::Full } else { Webhooks::Thin };
+    schedule.cluster.payments = Payments { sweep_ms: 100, webhooks, ..calm(rng, schedule, 6) };
+    (schedule.workload.redirected_percent, schedule.workload.at_once_percent) = (100, 30);
 }
 
 fn waiting_lists(rng: &mut SmallRng, schedule: &mut Schedule) {

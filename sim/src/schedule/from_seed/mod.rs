@@ -11,6 +11,7 @@ mod faults;
 mod features;
 mod lasting;
 mod leaders;
+mod payments;
 mod storage;
 #[cfg(test)]
 mod tests;
@@ -160,6 +161,9 @@ pub fn from_seed(seed: u64, size: Size) -> Schedule {
         Kind::Successor => leaders::add_successor(&mut schedule),
         Kind::Twins => leaders::add_twins(&mut schedule),
         Kind::Feature => features::add(&mut schedule),
+    }
+    if kind.world() != WorldKind::Cluster && schedule.cluster.payments.is_default() {
+        schedule.cluster.payments = payments::draw(&schedule);
     }
     if size.duration_ms > 0 {
         schedule.duration_ms = size.duration_ms;

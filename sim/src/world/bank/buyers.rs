@@ -15,7 +15,7 @@ use rand::rngs::SmallRng;
 use tokio::time::sleep;
 
 use super::charge::BANK_PAGE;
-use super::{Accounts, ChargeStatus, PLAIN_STEP, SLOW_STEP_MS_MAX, STEP_MS_MAX, SimProvider, UNEXPECTED};
+use super::{Accounts, ChargeStatus, PLAIN_STEP, SLOW_STEP_MS_MAX, STEP_MS_MAX, SimProvider, UNEXPECTED, Webhook};
 use crate::random::magnitude;
 use crate::trace::Trace;
 use crate::world::outside;
@@ -63,7 +63,7 @@ fn draw(rng: &mut SmallRng, paid: ChargeStatus) -> Course {
 }
 
 /// Takes a charge through its course, unless it is cancelled first.
-async fn follow(shared: Arc<Mutex<Accounts>>, trace: Arc<Trace>, intent: String, course: Course) {
+pub(super) async fn follow(shared: Arc<Mutex<Accounts>>, trace: Arc<Trace>, intent: String, course: Course) {
     for (delay_ms, status) in course {
         sleep(Duration::from_millis(delay_ms)).await;
         let accounts = &mut *shared.lock();
@@ -72,6 +72,7 @@ async fn follow(shared: Arc<Mutex<Accounts>>, trace: Arc<Trace>, intent: String,
             break;
         }
         line.advance(status);
+        accounts.webhooks.push(Webhook::Status(intent.clone(), line.payment));
         trace.note(format_args!("bank {intent} is {status:?}"));
     }
     shared.lock().in_flight -= 1;

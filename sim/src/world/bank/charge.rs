@@ -197,7 +197,7 @@ impl Line {
             amount_minor: self.amount_minor,
             currency: self.currency.clone(),
             standing,
-            failure: None,
+            failure: (self.standing == ChargeStatus::Declined).then(|| super::DECLINED.into()),
             needs_script: false,
             action_url: (self.standing == ChargeStatus::Waiting).then(|| BANK_PAGE.into()),
         }

@@ -9,7 +9,7 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
 
-use super::{ChargeStatus, Line, SimProvider, SimRefund, now_ns};
+use super::{ChargeStatus, Line, SimProvider, SimRefund, Webhook, now_ns};
 
 /// The percentage of refunds that are pending at first, while mishaps go on.
 const PENDING_PERCENT: u32 = 40;
@@ -34,7 +34,7 @@ impl SimProvider {
         for (id, line) in &mut accounts.lines {
             while let Some(at) = line.find_refund(&Refund::Pending) {
                 line.settle(at, Refund::Arrived);
-                accounts.webhooks.push(id.clone());
+                accounts.webhooks.push(Webhook::MoneyBack(id.clone()));
             }
         }
     }
@@ -50,7 +50,8 @@ impl SimProvider {
             7 | 8 => line.standing == ChargeStatus::Captured,
             _ => line.standing == ChargeStatus::Captured && line.dispute != Some(DisputeStatus::Won),
         };
-        let mut lines: Vec<_> = accounts.lines.iter_mut().filter(|(_, line)| fits(line)).collect();
+        let mut lines: Vec<_> =
+            accounts.lines.iter_mut().filter(|(_, line)| fits(line) && !line.is_strange()).collect();
         if lines.is_empty() {
             return;
         }
@@ -79,11 +80,7 @@ impl SimProvider {
         };
         line.mishap_ns = Some(now_ns());
         self.trace.note(format_args!("bank {id} {what}"));
-        accounts.webhooks.push(id.clone());
-    }
-
-    /// Returns the charges of all webhooks so far, from the one at position `from`.
-    pub fn webhooks(&self, from: usize) -> Vec<String> {
-        self.accounts().webhooks[from..].to_vec()
+        accounts.has_had_mishap = true;
+        accounts.webhooks.push(Webhook::MoneyBack(id.clone()));
     }
 }

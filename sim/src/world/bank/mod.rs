@@ -8,6 +8,7 @@
 mod buyers;
 mod charge;
 mod mishaps;
+mod strangers;
 #[cfg(test)]
 mod tests;
 mod transfers;
@@ -19,9 +20,10 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use holdfast_ledger::id::PaymentId;
 use holdfast_services::payments::payout_provider::{ListedTransfer, PayoutProvider};
 use holdfast_services::payments::provider::{
-    Authorization, Charge, Intent, MoneyBack, MoneyBackEvent, NewRefund, PaymentProvider, ProviderError,
+    Authorization, Charge, Intent, MoneyBack, MoneyBackEvent, NewRefund, PaymentProvider, ProviderError, ProviderKind,
     ProviderRefund, Refund, Submission,
 };
 use parking_lot::{Mutex, MutexGuard};
@@ -31,12 +33,15 @@ use tokio::time::{sleep, timeout};
 
 use charge::epoch_s;
 pub use charge::{ChargeStatus, Line, SimRefund};
+pub use strangers::OTHER_SHOP;
 
 use super::clocks::elapsed;
 use super::outside;
+use super::request_log::{Act, RequestLog};
 use super::triggers::Triggers;
 use crate::random::{magnitude, stream};
 use crate::reach::{Area, Reach};
+use crate::schedule::Payments;
 use crate::trace::Trace;
 
 /// A token with which payments succeed, and one with which they are declined.
@@ -60,14 +65,18 @@ const MISSING: &str = "resource_missing";
 const UNEXPECTED: &str = "payment_intent_unexpected_state";
 /// No further delay, and a key that never expires.
 const PLAIN_STEP: (Duration, Duration) = (Duration::ZERO, Duration::MAX);
-/// The number of charges in one page of a list.
-const PAGE: usize = 100;
+/// Stripe's code for a card that the issuer declines.
+const DECLINED: &str = "generic_decline";
+/// The rate limit of the provider as Stripe. It is too high to slow a waiting room down.
+const PAYMENTS_PER_S: u32 = 1_000;
 /// A partial refund that is sent this long after the first one with its key is paid again. Stripe may drop keys after a
 /// day (<https://docs.stripe.com/api/idempotent_requests>); here that happens within most retries.
 const REFUND_KEY_TTL: Duration = Duration::from_secs(1);
 
 /// The provider.
 pub struct SimProvider {
+    pub setup: Payments,
+    pub log: RequestLog,
     trace: Arc<Trace>,
     triggers: Arc<Triggers>,
     lost_answers_percent: u32,
@@ -77,6 +86,15 @@ pub struct SimProvider {
     trouble_percent: u32,
     accounts: Arc<Mutex<Accounts>>,
     requests: Mutex<Reach>,
+}
+
+/// News of a charge.
+#[derive(Debug, Clone)]
+pub enum Webhook {
+    /// Its buyer or their bank has changed its status.
+    Status(String, PaymentId),
+    /// Its refunds or its dispute have changed.
+    MoneyBack(String),
 }
 
 struct Accounts {
@@ -89,10 +107,13 @@ struct Accounts {
     /// The charges, by intent.
     lines: BTreeMap<String, Line>,
     transfers: Vec<ListedTransfer>,
+    /// The time of each transfer, since the run began.
+    transferred_ns: Vec<u64>,
     /// Decides which refunds are pending, while mishaps go on.
     mishaps: Option<SmallRng>,
-    /// The charge of each mishap, in their order.
-    webhooks: Vec<String>,
+    has_had_mishap: bool,
+    /// The oldest first.
+    webhooks: Vec<Webhook>,
     /// The response to each key, and the time from which new requests no longer get it.
     answered: BTreeMap<String, (Result<String, String>, Duration)>,
 }
@@ -113,12 +134,16 @@ impl SimProvider {
             authorisation_delay: Duration::ZERO,
             lines: BTreeMap::new(),
             transfers: Vec::new(),
+            transferred_ns: Vec::new(),
             mishaps: None,
+            has_had_mishap: false,
             webhooks: Vec::new(),
             answered: BTreeMap::new(),
         };
         let mut mood = stream(seed, "bank's mood");
         SimProvider {
+            setup: Payments::default(),
+            log: RequestLog::default(),
             trace,
             triggers,
             at_once_percent,
@@ -134,6 +159,12 @@ impl SimProvider {
     /// Lets this share of the payments and refunds have [troubles].
     pub fn with_troubles(self, trouble_percent: u32) -> SimProvider {
         SimProvider { trouble_percent, ..self }
+    }
+
+    pub fn with_setup(self, setup: Payments) -> SimProvider {
+        let (lost_answers_percent, slow_one_in) =
+            if setup.is_calm { (0, u32::MAX) } else { (self.lost_answers_percent, self.slow_one_in) };
+        SimProvider { setup, lost_answers_percent, slow_one_in, ..self }
     }
 
     fn accounts(&self) -> MutexGuard<'_, Accounts> {
@@ -165,9 +196,25 @@ impl SimProvider {
         self.accounts().authorisation_delay = delay;
     }
 
-    /// Returns the charges, by intent.
+    /// Returns the charges that the run has made, by intent.
     pub fn lines(&self) -> BTreeMap<String, Line> {
+        self.all_lines().into_iter().filter(|(_, line)| !line.is_strange()).collect()
+    }
+
+    /// Returns them with the [strangers].
+    pub fn all_lines(&self) -> BTreeMap<String, Line> {
         self.accounts().lines.clone()
+    }
+
+    /// Changes the charges and the transfers, without a webhook.
+    pub fn change<T>(&self, change: impl FnOnce(&mut BTreeMap<String, Line>, &mut Vec<ListedTransfer>) -> T) -> T {
+        let Accounts { lines, transfers, .. } = &mut *self.accounts();
+        change(lines, transfers)
+    }
+
+    /// Returns the webhooks so far, from the one at position `from`.
+    pub fn webhooks(&self, from: usize) -> Vec<Webhook> {
+        self.accounts().webhooks[from..].to_vec()
     }
 
     /// Returns whether a request may still take effect.
@@ -182,9 +229,14 @@ impl SimProvider {
         (delay, slow_ms): (Duration, u64),
         effect: impl FnOnce(&mut Accounts) -> T + Send + 'static,
     ) -> Result<T, ProviderError> {
+        // The operator's reconciliation must not make a run longer.
+        let is_operator = madsim::plugin::node() == outside().id();
+        if is_operator && self.accounts().is_healed {
+            return Ok(effect(&mut self.accounts()));
+        }
         let (delay, timeout_ms) = {
             let Accounts { rng, is_healed, in_flight, .. } = &mut *self.accounts();
-            let is_slow = !*is_healed && rng.random_range(0..self.slow_one_in) == 0;
+            let is_slow = !*is_healed && !is_operator && rng.random_range(0..self.slow_one_in) == 0;
             let delay = delay
                 + Duration::from_millis(if is_slow {
                     magnitude(rng, slow_ms / 16..=slow_ms)
@@ -223,6 +275,7 @@ impl SimProvider {
         (delay, key_ttl): (Duration, Duration),
         take: impl FnOnce(&mut Accounts, u64) -> Result<String, String> + Send + 'static,
     ) -> BoxFuture<'_, Result<String, ProviderError>> {
+        let logged = self.log.begin(Act::Step, key);
         let (key, asked, lost_percent) = (key.to_string(), elapsed(), self.lost_answers_percent);
         let (trace, triggers) = (self.trace.clone(), self.triggers.clone());
         let effect = move |accounts: &mut Accounts| {
@@ -236,9 +289,11 @@ impl SimProvider {
             if !accounts.is_healed && accounts.rng.random_ratio(lost_percent, 100) {
                 return Err(ProviderError::Unreachable("the answer was lost".into()));
             }
-            response.map_err(ProviderError::Refused)
+            response.map_err(|code| {
+                if code == DECLINED { ProviderError::Declined(code) } else { ProviderError::Refused(code) }
+            })
         };
-        self.send((delay, SLOW_STEP_MS_MAX), effect).map(|sent| sent?).boxed()
+        self.send((delay, SLOW_STEP_MS_MAX), effect).map(|sent| sent?).inspect(move |_| self.log.end(logged)).boxed()
     }
 
     /// Advances a charge, if its status allows the step.
@@ -257,14 +312,14 @@ impl SimProvider {
             }
             line.advance(to);
             line.asked_ns = asked_ns;
-            if to == ChargeStatus::Declined { Err("generic_decline".into()) } else { Ok(String::new()) }
+            if to == ChargeStatus::Declined { Err(DECLINED.into()) } else { Ok(String::new()) }
         });
         step.map(|result| result.map(drop)).boxed()
     }
 
     /// Lets the buyer's bank pay a charge: with the response, or at any time up to long after the lock.
     fn take_at_once(&self, key: &str, intent_id: &str) -> BoxFuture<'_, Result<Authorization, ProviderError>> {
-        let (intent, shared) = (intent_id.to_string(), self.accounts.clone());
+        let (intent, shared, trace) = (intent_id.to_string(), self.accounts.clone(), self.trace.clone());
         let step = self.step(key, PLAIN_STEP, move |accounts, asked_ns| {
             let line =
                 accounts.lines.get_mut(&intent).filter(|it| it.standing == ChargeStatus::Created).ok_or(UNEXPECTED)?;
@@ -274,14 +329,9 @@ impl SimProvider {
                 return Ok("taken".into());
             }
             line.advance(ChargeStatus::Processing);
-            let delay = Duration::from_millis(magnitude(&mut accounts.rng, STEP_MS_MAX..=SLOW_STEP_MS_MAX));
+            let delay_ms = magnitude(&mut accounts.rng, STEP_MS_MAX..=SLOW_STEP_MS_MAX);
             accounts.in_flight += 1;
-            outside().spawn(async move {
-                sleep(delay).await;
-                let accounts = &mut *shared.lock();
-                accounts.in_flight -= 1;
-                accounts.lines.get_mut(&intent).expect("charges stay").advance(ChargeStatus::Captured);
-            });
+            outside().spawn(buyers::follow(shared, trace, intent, vec![(delay_ms, ChargeStatus::Captured)]));
             Ok(String::new())
         });
         let state = |taken: String| {
@@ -300,10 +350,16 @@ impl SimProvider {
     async fn read<T>(&self, intent_id: &str, read: impl FnOnce(&Line) -> T) -> Result<T, ProviderError> {
         // The service reads the charges of webhooks one by one. With slow reads it would still work through the mishaps
         // of a few seconds when the run has to be at rest.
-        let slow_ms = if self.accounts().webhooks.is_empty() { SLOW_STEP_MS_MAX } else { STEP_MS_MAX };
+        let slow_ms = if self.accounts().has_had_mishap { STEP_MS_MAX } else { SLOW_STEP_MS_MAX };
+        self.log.begin(Act::Read, intent_id);
         self.take_time_up_to(slow_ms).await?;
         self.accounts().lines.get(intent_id).map(read).ok_or_else(|| ProviderError::Refused(MISSING.into()))
     }
+}
+
+/// Returns the id of the charge that follows this many others.
+fn intent_id(others: usize) -> String {
+    format!("{INTENT_PREFIX}{:08}", others + 1)
 }
 
 fn now_ns() -> u64 {
@@ -315,10 +371,26 @@ impl PaymentProvider for SimProvider {
         Some(self)
     }
 
+    fn kind(&self) -> ProviderKind {
+        if self.setup.is_stripe { ProviderKind::StripeTest } else { ProviderKind::Sandbox }
+    }
+
+    fn payments_per_s(&self) -> u32 {
+        if self.setup.is_stripe { PAYMENTS_PER_S } else { 0 }
+    }
+
+    fn can_serve_alone(&self) -> bool {
+        self.setup.has_standby
+    }
+
+    fn share_rate(&self, instances: usize) {
+        self.log.begin(Act::Share, instances);
+    }
+
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         self.count("create_intent");
-        // This trouble delays all others of its payment, so it is rarer.
-        if self.has_trouble() && self.has_trouble() {
+        // Stripe needs a method. The trouble delays all others of its payment, so it is rarer.
+        if charge.methods.is_empty() || self.has_trouble() && self.has_trouble() {
             let rejected =
                 |reached: Result<(), _>| reached.and(Err(ProviderError::Fault(troubles::KEY_EXPIRED.into())));
             return self.take_time_up_to(STEP_MS_MAX).map(rejected).boxed();
@@ -326,7 +398,7 @@ impl PaymentProvider for SimProvider {
         let (charge, percent) = (charge.clone(), self.at_once_percent);
         let redirected_percent = self.redirected_percent;
         self.step(key, PLAIN_STEP, move |Accounts { lines, rng, .. }, asked_ns| {
-            let id = format!("{INTENT_PREFIX}{:08}", lines.len() + 1);
+            let id = intent_id(lines.len());
             let takes_at_once = percent > 0 && charge.token == GOOD_TOKEN && rng.random_ratio(percent, 100);
             let is_redirected =
                 redirected_percent > 0 && charge.token == GOOD_TOKEN && rng.random_ratio(redirected_percent, 100);
@@ -373,14 +445,19 @@ impl PaymentProvider for SimProvider {
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
         self.count("refund");
-        let intent = intent_id.to_string();
-        let step = self.step(key, PLAIN_STEP, move |Accounts { lines, .. }, asked_ns| {
+        let (intent, is_unfunded) = (intent_id.to_string(), self.has_trouble());
+        let step = self.step(key, PLAIN_STEP, move |Accounts { lines, mishaps, webhooks, .. }, asked_ns| {
             let line = lines.get_mut(&intent).ok_or(MISSING)?;
             let amount_minor = line.amount_minor - line.refunded_minor();
             if amount_minor == 0 {
                 return Err(UNEXPECTED.into());
             }
-            let refund = SimRefund { tag: None, amount_minor, at_ns: now_ns(), state: Refund::Arrived };
+            if is_unfunded {
+                return Err(troubles::BALANCE_TOO_LOW.into());
+            }
+            let state = mishaps::first_state(mishaps.as_mut().filter(|_| !line.is_strange()));
+            let refund = SimRefund { tag: None, amount_minor, at_ns: now_ns(), state };
+            webhooks.push(Webhook::MoneyBack(intent));
             Ok(line.refund(refund, asked_ns)?.to_string())
         });
         step.map(move |result| result.map(|position| self.read_refund(intent_id, &position).state)).boxed()
@@ -404,6 +481,7 @@ impl PaymentProvider for SimProvider {
             let state = mishaps::first_state(accounts.mishaps.as_mut());
             let line = accounts.lines.get_mut(&intent).ok_or(MISSING)?;
             let paid = SimRefund { tag, amount_minor, at_ns: now_ns(), state };
+            accounts.webhooks.push(Webhook::MoneyBack(intent));
             Ok(format!("{amount_minor} {}", line.refund(paid, asked_ns)?))
         });
         let submission = move |paid: String| match paid.strip_prefix(&format!("{amount_minor} ")) {
@@ -434,7 +512,7 @@ impl PaymentProvider for SimProvider {
             let is_recent = |refund: &SimRefund| epoch_s(refund.at_ns) >= since_s;
             let has_mishap = |line: &Line| line.mishap_ns.is_some_and(|at_ns| epoch_s(at_ns) >= since_s);
             let refunded =
-                self.lines().into_iter().filter(|(_, it)| it.refunds.iter().any(is_recent) || has_mishap(it));
+                self.all_lines().into_iter().filter(|(_, it)| it.refunds.iter().any(is_recent) || has_mishap(it));
             let event = |(intent_id, it): (String, Line)| MoneyBackEvent {
                 id: format!("{intent_id} {} {:?}", it.refunds.len(), it.mishap_ns),
                 intent_id,
@@ -456,7 +534,7 @@ impl PaymentProvider for SimProvider {
             let accounts = self.accounts();
             // The newest come first, as at Stripe: https://docs.stripe.com/api/pagination
             let lines = accounts.lines.iter().rev().filter(|(id, _)| after.is_none_or(|after| id.as_str() < after));
-            let lines = lines.take(PAGE);
+            let lines = lines.take(self.setup.page_rows);
             Ok(lines.map(|(id, line)| line.intent(id)).collect())
         }
         .boxed()

@@ -21,7 +21,7 @@ fn a_request_outlives_its_caller_and_an_expired_key_pays_again() {
             amount_minor: 500,
             currency,
             token,
-            methods: Vec::new(),
+            methods: vec![holdfast_ledger::entities::PaymentMethod::Card],
             guest_email: None,
         };
         let intent = provider.create_intent("create", &charge).await.expect("a charge");

@@ -1,5 +1,6 @@
 //! The provider's payouts. Their keys expire before the service retries, and many responses are lost.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
@@ -9,7 +10,7 @@ use holdfast_services::payments::payout_provider::{
 use holdfast_services::payments::provider::ProviderError;
 use rand::RngExt;
 
-use super::{Accounts, PAGE, SLOW_STEP_MS_MAX, STEP_MS_MAX, SimProvider, elapsed};
+use super::{Accounts, Act, SLOW_STEP_MS_MAX, STEP_MS_MAX, SimProvider, elapsed, now_ns};
 
 const KEY_TTL: Duration = Duration::from_millis(1_500);
 const LOST_PERCENT: u32 = 30;
@@ -47,6 +48,7 @@ impl PayoutProvider for SimProvider {
         new: &'a NewTransfer,
     ) -> BoxFuture<'a, Result<String, ProviderError>> {
         self.count("transfer");
+        self.log.begin(Act::Transfer, key);
         let (key, ledger, new) = (key.to_string(), ledger.to_string(), new.clone());
         let (asked, trace) = (elapsed(), self.trace.clone());
         let effect = move |accounts: &mut Accounts| {
@@ -57,6 +59,7 @@ impl PayoutProvider for SimProvider {
                 } else {
                     let id = format!("tr_{:08}", accounts.transfers.len());
                     accounts.transfers.push(ListedTransfer::of_request(id.clone(), &ledger, &new));
+                    accounts.transferred_ns.push(now_ns());
                     (Ok(id), elapsed() + KEY_TTL)
                 };
                 accounts.answered.insert(key.clone(), stored);
@@ -79,7 +82,7 @@ impl PayoutProvider for SimProvider {
         self.count("transfers");
         Box::pin(async move {
             self.take_time_up_to(STEP_MS_MAX).await?;
-            Ok(TransferPage::of(self.accounts().transfers.iter().rev(), filter, after, PAGE))
+            Ok(TransferPage::of(self.accounts().transfers.iter().rev(), filter, after, self.setup.page_rows))
         })
     }
 }
@@ -88,5 +91,13 @@ impl SimProvider {
     /// Returns all transfers, oldest first.
     pub fn transferred(&self) -> Vec<NewTransfer> {
         self.accounts().transfers.iter().filter_map(ListedTransfer::request).collect()
+    }
+
+    /// Returns the ids of all transfers, each with whether it was made after the last restore, for a request from before.
+    pub fn late_transfers(&self, lineage: u16, restored_ns: u64) -> BTreeMap<String, bool> {
+        let accounts = self.accounts();
+        let is_earlier = |it: &ListedTransfer| it.request().is_some_and(|it| it.payout.0.lineage() != lineage);
+        let transfers = accounts.transfers.iter().zip(&accounts.transferred_ns);
+        transfers.map(|(it, at_ns)| (it.transfer.id.clone(), *at_ns >= restored_ns && is_earlier(it))).collect()
     }
 }
