@@ -22,6 +22,8 @@ const REPEATS_FREE: usize = 8;
 const REPEAT_INTERVAL: Duration = Duration::from_millis(300);
 /// The requests for a card: create, authorise and capture, a report of each, and one read of the payment.
 const CARD_REQUESTS: usize = 7;
+/// The reports in a run that may change nothing, as a restore can cause.
+const IDLE_REPORTS_MAX: usize = 2;
 /// With fewer cases, a check of the usual case says nothing.
 const CASES_MIN: usize = 10;
 
@@ -54,7 +56,8 @@ fn is_of_payment(step: &Logged) -> bool {
     step.subject.split(':').nth(1) != Some("0")
 }
 
-/// Checks that an instance never overtakes its own request, keeps to its slots, and backs off before it sends money again.
+/// Checks that an instance never overtakes its own request, keeps to its slots, backs off before it sends money again, and
+/// does not keep telling the ledger what that knows.
 pub fn retries(evidence: &Evidence) -> Vec<String> {
     let (payments, mut wrong) = (&evidence.payments, Vec::new());
     let is_open = |step: &Logged, at: Duration| step.ended.is_none_or(|ended| ended > at);
@@ -73,6 +76,7 @@ pub fn retries(evidence: &Evidence) -> Vec<String> {
         own.push(step);
         wrong.extend((own.len() > payments.setup.in_hand_max).then(|| format!("{step:?} is one too many at a time")));
     }
+    wrong.extend(payments.of(Act::IdleReport).nth(IDLE_REPORTS_MAX).map(|it| format!("{it:?} is one of several")));
     wrong
 }
 
@@ -173,6 +177,7 @@ mod tests {
         );
         assert_eq!([twice("o:1:void", 0, 49).len(), twice("o:0:refund", 0, 999).len()], [1, 1]);
         assert_eq!(retries(&run(&["a:1:void", "b:1:void", "c:1:void"].map(|key| (0, Act::Step, key, 0)))).len(), 1);
+        assert_eq!([2, 3].map(|count| retries(&run(&vec![(0, Act::IdleReport, "", 0); count])).len()), [0, 1]);
     }
 
     #[test]

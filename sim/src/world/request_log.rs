@@ -19,6 +19,8 @@ pub enum Act {
     Read,
     /// A call of the ledger: its method and path.
     Call,
+    /// The ledger has learnt nothing from a report about a charge that it had not changed meanwhile: the report.
+    IdleReport,
     /// It has got a webhook about the status of a charge: its id.
     Webhook,
     /// It has divided the rate limit: the divisor.

@@ -148,11 +148,21 @@ impl Api for ServiceClient {
             }
             if let Some(report) = report.filter(|_| reply.status < 300) {
                 self.note_report(node, &report);
+                if is_idle(&report, &reply) {
+                    self.env.bank.log.begin(Act::IdleReport, format_args!("{} {}", report.path, report.body));
+                }
             }
             Ok(response(reply))
         }
         .boxed()
     }
+}
+
+/// Returns whether a report of a payment's refunds and disputes has left it at the version that the service had read.
+fn is_idle(report: &HttpCall, reply: &HttpResponse) -> bool {
+    let version = |body: &str| serde_json::from_str::<serde_json::Value>(body).ok()?["version"].as_u64();
+    let is_listing = report.path.ends_with("/movements") && !report.body.contains("\"rejected\":{");
+    is_listing && version(&report.body).is_some_and(|read| version(&reply.body) == Some(read))
 }
 
 fn call(request: &Request<Bytes>) -> HttpCall {
