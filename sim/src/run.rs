@@ -223,6 +223,10 @@ async fn work(
     watching.extend(faults.map(|fault| madsim::task::spawn(world.clone().carry_out(fault, began))));
     let end = began + Duration::from_millis(schedule.duration_ms) + Duration::from_millis(1);
     world.expect_writes(end);
+    let is_overseen = world.env.services.is_empty();
+    if is_overseen {
+        world.look_at_nodes(end);
+    }
     sleep(end.saturating_sub(elapsed())).await;
     world.clients.closing.store(true, Ordering::Relaxed);
     world.env.trace.note(format_args!("everything is healed"));
@@ -252,6 +256,13 @@ async fn work(
     *progress.searched.lock() = (survey.tickets, survey.undecided);
     progress.add(checks::judge(&evidence));
     world.env.observed.lock().judged.extend(checks::judged(&evidence));
+    if is_overseen
+        && !schedule.safety_only
+        && schedule.cluster.has_ordinary_timing()
+        && progress.findings.lock().is_empty()
+    {
+        world.drill().await;
+    }
 }
 
 /// Waits, within bounds, until the healed cluster has finished all work. Returns whether it has a leader.

@@ -145,6 +145,7 @@ fn settings(schedule: &Schedule) -> Settings {
         cleanup_interval_ms: 5_000,
         housekeeping_interval_ms: 200,
         unfinished_wait_ms: 2_000,
+        drain_ms: 100,
         voters_target: schedule.nodes as usize,
         ..Settings::default()
     }

@@ -76,7 +76,7 @@ const MONEY: Option<WorldKind> = Some(WorldKind::Money);
 const SHOP: Option<WorldKind> = Some(WorldKind::Shop);
 
 /// The checks that are made during a run, and the work that must end after it. Seeds of `cluster` reach all of them.
-pub const DURING_THE_RUN: [&str; 13] = [
+pub const DURING_THE_RUN: [&str; 18] = [
     "votes",
     "leaders",
     "commits",
@@ -90,6 +90,11 @@ pub const DURING_THE_RUN: [&str; 13] = [
     "raises",
     "moves",
     "read times",
+    "reports",
+    "changes",
+    "rest",
+    "stops",
+    "directories",
 ];
 
 /// All checks after a run.

@@ -42,7 +42,7 @@ const fn family(
 
 /// All families.
 pub const FAMILIES: &[Family] = &[
-    family("crash", &["crash"], [30, 30, 50], 30, |it| FaultKind::Crash { node: it.target(), power: it.coin() }),
+    family("crash", &["crash", "stop"], [30, 30, 50], 30, crash),
     family("crash_all", &["crash_all"], [45, 0, 12], 30, |it| FaultKind::CrashAll { power: it.coin() }),
     family("points", &["crash_at"], [15, 25, 25], 300, crash_at),
     family("pause", &["pause"], [65, 10, 25], 200, |it| FaultKind::Pause { node: it.target() }),
@@ -136,6 +136,11 @@ impl Dice {
     fn target(&mut self) -> Target {
         if self.has_copies && self.of(0..=7) == 0 { Target::Copy } else { self.member() }
     }
+}
+
+fn crash(dice: &mut Dice) -> FaultKind {
+    let node = dice.target();
+    if dice.of(0..=3) == 0 { FaultKind::Stop { node } } else { FaultKind::Crash { node, power: dice.coin() } }
 }
 
 fn crash_at(dice: &mut Dice) -> FaultKind {

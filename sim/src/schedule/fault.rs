@@ -49,6 +49,9 @@ impl ScheduledFault {
 pub enum FaultKind {
     /// The process is killed, and started again when the time is up. With `power`, unsynced bytes are lost too.
     Crash { node: Target, power: bool },
+    /// The process stops in order, as at SIGTERM, and its machine is switched off. It is started again when the time is
+    /// up.
+    Stop { node: Target },
     /// All nodes crash at once.
     CrashAll { power: bool },
     /// The process is killed when it reaches the point for the `nth` time from now, if it does. It is started again
@@ -307,6 +310,7 @@ impl FaultKind {
             FaultKind::CrashAt { node: Target::Any, .. } => ("crash_at", Scope::Cluster),
             FaultKind::CrashAt { node, .. } => ("crash_at", Scope::Node(*node)),
             FaultKind::Aimed { .. } => ("aimed", Scope::Cluster),
+            FaultKind::Stop { node } => ("stop", Scope::Node(*node)),
             FaultKind::Pause { node } => ("pause", Scope::Node(*node)),
             FaultKind::Isolate { node } => ("isolate", Scope::Node(*node)),
             FaultKind::Split { nodes } => ("split", Scope::Machines(nodes.clone())),

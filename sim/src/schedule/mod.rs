@@ -300,6 +300,18 @@ impl Cluster {
         Duration::from_micros(self.latency_us.1 + self.links.iter().map(|link| link.delay_us).max().unwrap_or(0))
     }
 
+    /// Returns whether no message and no sync takes more than two milliseconds, and the nodes have the usual settings.
+    pub fn is_fast(&self) -> bool {
+        let is_usual = self.knobs.is_empty() && self.heartbeat_ms() == HEARTBEAT_MS;
+        is_usual && self.message_max().max(self.sync_max()) <= Duration::from_millis(2)
+    }
+
+    /// Returns whether the heartbeat suits the links and the disks, as in seeds. An experiment may choose another.
+    pub fn has_ordinary_timing(&self) -> bool {
+        let least = (3 * self.message_max()).max(self.sync_max()).as_millis() as u64;
+        self.election_timeout_ms.is_none() && (least..=4 * HEARTBEAT_MS).contains(&self.heartbeat_ms())
+    }
+
     pub fn heartbeat_ms(&self) -> u64 {
         self.heartbeat_ms.or(self.election_timeout_ms.map(|ms| ms / ELECTION_HEARTBEATS)).unwrap_or(HEARTBEAT_MS)
     }

@@ -41,6 +41,8 @@ struct StoreState {
     late: Vec<(Duration, (u128, SegmentName), Bytes)>,
     /// The clusters of which a fault has removed or changed a segment.
     harmed: BTreeSet<u128>,
+    /// What each machine reports against its archive.
+    complaints: BTreeMap<u32, Option<String>>,
     is_away: bool,
     fault_permille: u32,
 }
@@ -62,6 +64,7 @@ impl SimStore {
             segments: BTreeMap::new(),
             late: Vec::new(),
             harmed: BTreeSet::new(),
+            complaints: BTreeMap::new(),
             is_away: false,
             fault_permille: 0,
         };
@@ -97,6 +100,14 @@ impl SimStore {
         }
         held.harmed.insert(key.0);
         self.trace.note(format_args!("store loses entries {} to {}", key.1.first, key.1.last));
+    }
+
+    pub fn set_complaint(&self, number: u32, complaint: Option<String>) {
+        self.held().complaints.insert(number, complaint);
+    }
+
+    pub fn complaint(&self, number: u32) -> Option<String> {
+        self.held().complaints.get(&number).cloned().flatten()
     }
 
     pub fn is_harmed(&self, cluster: u128) -> bool {

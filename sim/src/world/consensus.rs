@@ -42,6 +42,16 @@ impl Consensus {
         self.committed.keys().next_back().copied()
     }
 
+    pub(super) fn last_committed_membership(&self) -> Option<u64> {
+        self.memberships.keys().next_back().copied()
+    }
+
+    /// Returns the committed memberships from the one at `index` on.
+    pub(super) fn memberships_since(&self, index: Option<u64>) -> Vec<StoredMembership> {
+        let known = index.filter(|index| self.memberships.contains_key(index));
+        known.iter().flat_map(|index| self.memberships.range(index..)).map(|(_, it)| it.clone()).collect()
+    }
+
     /// Returns whether a membership may be in a log without being committed.
     pub(super) fn is_changing(&self) -> bool {
         self.last_committed() < Some(self.last_membership)

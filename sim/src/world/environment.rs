@@ -15,6 +15,7 @@ use holdfast_raft::node::{Node, Options, Start};
 use holdfast_raft::settings::Settings;
 use holdfast_raft::storage::StorageSettings;
 use holdfast_raft::transport::sim::SimNetwork;
+use holdfast_raft::types::NodeId;
 use parking_lot::Mutex;
 
 use super::archive::Archive;
@@ -53,6 +54,8 @@ pub struct Machine {
     pub peer_port: AtomicU16,
     /// The number of times that it has died.
     pub deaths: AtomicU32,
+    /// The member whose place the machine asks for when it joins.
+    pub in_place_of: Mutex<Option<NodeId>>,
     /// The highest version that the older build knows.
     older_version: AtomicU8,
     /// The backup from which the machine has to create a new cluster.
@@ -70,6 +73,7 @@ impl Machine {
             is_upgraded,
             peer_port: PEER_PORT.into(),
             deaths: AtomicU32::new(0),
+            in_place_of: Mutex::default(),
             older_version: older_version.into(),
             backup: Mutex::default(),
         }

@@ -170,6 +170,7 @@ impl World {
         }
         match fault.what {
             FaultKind::Crash { power, .. } => self.crash(node(), id, power),
+            FaultKind::Stop { .. } => self.operate(self.clone().stop_in_order(node(), id)),
             FaultKind::CrashAll { power } => self.env.machines.keys().for_each(|number| self.crash(*number, id, power)),
             FaultKind::CrashAt { point, nth, power, .. } => {
                 self.armed.lock().push(Armed { fault: id, number: target, point, left: nth, power });
@@ -235,7 +236,7 @@ impl World {
             FaultKind::SlowFailover { sync_ms } => self.operate(self.clone().fail_over_slowly(id, sync_ms, ends)),
             FaultKind::LargeFramesLost { bytes_max, .. } => {
                 self.env.network.begin(id, fault.what.clone(), target.map(ip));
-                let (world, number) = (self.clone(), node());
+                let (world, number) = (self.clone(), self.leader().unwrap_or_else(node));
                 self.operate(async move { _ = world.write(number, ballast(bytes_max * 2), ends).await });
             }
             FaultKind::SlowCatchUp { .. } => {
@@ -290,6 +291,10 @@ impl World {
             | FaultKind::Move { .. }
             | FaultKind::Damage { .. }
             | FaultKind::BadBlock { .. } => self.recover(node(), id),
+            FaultKind::Stop { .. } => {
+                self.crash(node(), id, false);
+                self.recover(node(), id);
+            }
             FaultKind::CrashAll { .. } => self.env.machines.keys().for_each(|number| self.recover(*number, id)),
             FaultKind::CrashAt { .. } | FaultKind::Undo { .. } => self.disarm(id),
             FaultKind::Copy { .. } | FaultKind::CopyBehindPartition { .. } => {

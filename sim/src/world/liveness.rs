@@ -240,9 +240,10 @@ impl World {
                     unfit.extend(*target);
                     unnoticed += election.max(Duration::from_secs(1)) * STALLED_ELECTIONS;
                 }
-                FaultKind::SlowApply { .. } | FaultKind::SlowCatchUp { .. } | FaultKind::StartTwice { .. } => {
-                    unfit.extend(*target)
-                }
+                FaultKind::Stop { .. }
+                | FaultKind::SlowApply { .. }
+                | FaultKind::SlowCatchUp { .. }
+                | FaultKind::StartTwice { .. } => unfit.extend(*target),
                 FaultKind::Firewall { .. } => firewalled.extend(*target),
                 FaultKind::WrongPeer { at, .. } => _ = unfit.insert(at),
                 FaultKind::FalseEvidence { .. } => cut.extend(self.env.network.severed(self.env.members.all())),

@@ -106,7 +106,7 @@ async fn admission(env: &Environment, number: u32, instance: u128) -> MemberId {
         instance,
         peer_addr: env.peer_addr(number),
         http_addr: http_addr(number).to_string(),
-        intent: Intent::Voter,
+        intent: env.machines[&number].in_place_of.lock().map_or(Intent::Voter, Intent::InPlaceOf),
         versions: env.machines[&number].versions(),
     };
     let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("a machine has a free port");

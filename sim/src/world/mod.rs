@@ -37,6 +37,7 @@ pub mod network;
 pub mod observer;
 mod old_data;
 mod operator;
+mod oversight;
 mod payments_service;
 mod points;
 mod preference;
@@ -84,6 +85,8 @@ use crate::schedule::{COPIES, Cluster, FaultKind, Program, Schedule, Scope, Targ
 
 /// The interval between two polls of the machines.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// Without services, the directories that one of this many faults leaves are inspected.
+const FAULTS_PER_INSPECTION: u32 = 4;
 /// The first number of the clients' simulated machines.
 pub const CLIENTS_FROM: u32 = 100;
 /// The first number of the services' machines.
@@ -146,6 +149,8 @@ struct ActiveFaults {
     broken: BTreeMap<u32, BTreeSet<u32>>,
     /// The number of faults that have begun to disturb the cluster.
     begun: u32,
+    /// Their kinds.
+    kinds: BTreeSet<&'static str>,
     /// Those among them that have not ended, each with the machine that it strikes.
     running: BTreeMap<u32, (FaultKind, Option<u32>)>,
     /// The number of those that have begun and are false evidence.
@@ -158,6 +163,7 @@ impl ActiveFaults {
     fn count_begin(&mut self, id: u32, what: &FaultKind, target: Option<u32>) {
         if what.disturbs_the_cluster() {
             self.begun += 1;
+            self.kinds.insert(what.name());
             self.running.insert(id, (what.clone(), target));
         }
     }
@@ -249,6 +255,9 @@ impl World {
     fn crash(&self, number: u32, fault: u32, power: bool) {
         if take(&mut self.active_faults.lock().down, number, fault) {
             self.kill(number, power);
+            if self.env.services.is_empty() && fault.is_multiple_of(FAULTS_PER_INSPECTION) {
+                self.inspect(number);
+            }
         }
     }
 

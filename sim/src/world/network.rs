@@ -40,6 +40,7 @@ struct Active {
     /// The two ends of every connection that has carried a frame, the lower one first, and whether the connection is
     /// half open.
     connections: BTreeMap<(SocketAddr, SocketAddr), bool>,
+    opened: u64,
     /// By the fault's id. Connections to the first address reach the second.
     detours: BTreeMap<u32, (IpAddr, IpAddr)>,
     /// By the fault's id and two machines: the fate of all frames between them.
@@ -80,6 +81,11 @@ impl NetworkFaults {
     pub fn severed(&self, machines: Vec<u32>) -> Vec<(u32, u32)> {
         let number = |address| machines.iter().copied().find(|number| ip(*number) == address);
         self.active.lock().severed.keys().filter_map(|(_, (one, other))| number(*one).zip(number(*other))).collect()
+    }
+
+    /// Returns the number of connections that have been opened.
+    pub fn connections(&self) -> u64 {
+        self.active.lock().opened
     }
 
     pub fn end(&self, id: u32) {
@@ -177,7 +183,9 @@ impl FrameFaults for NetworkFaults {
     }
 
     fn connected(&self, from: SocketAddr, to: SocketAddr) {
-        self.active.lock().connections.insert(connection(from, to), false);
+        let mut active = self.active.lock();
+        active.connections.insert(connection(from, to), false);
+        active.opened += 1;
     }
 
     fn route(&self, from: IpAddr, to: SocketAddr) -> SocketAddr {

@@ -15,6 +15,7 @@ use tokio::time::sleep;
 
 use super::clocks::{EPOCH_MS, elapsed};
 use super::members::http_addr;
+use super::oversight::check_change;
 use super::rpc::{Manage, RaiseVersion};
 use super::{World, outside};
 
@@ -43,12 +44,19 @@ impl World {
         maintenance.push(outside().spawn(doing));
     }
 
-    /// Gives a machine that has lost its data an empty disk and lets it join again. Its former node is removed.
+    /// Gives a machine that has lost its data an empty disk and lets it join again. Its former node is removed: under
+    /// odd seeds by the leader, because the new one joins in its place.
     pub async fn replace(self: Arc<World>, number: u32) {
         let Some(old) = self.begin_replacing(number) else { return };
         sleep(NOTICED_AFTER).await;
         self.env.trace.note(format_args!("operator replaces n{number}, node {old}"));
+        let is_left_to_leader = self.env.seed % 2 == 1;
+        *self.env.machines[&number].in_place_of.lock() = is_left_to_leader.then_some(old);
         self.empty(number);
+        let is_gone = |(_, members): (u32, Vec<(NodeId, bool)>)| members.iter().all(|(id, _)| *id != old);
+        while is_left_to_leader && !self.members().is_some_and(is_gone) {
+            sleep(RETRY_INTERVAL).await;
+        }
         self.expel(old).await;
         self.end_replacing(number);
     }
@@ -194,7 +202,13 @@ impl World {
     /// Sends a change to a machine once, and returns the response if there is one.
     pub async fn manage(&self, number: u32, change: Change) -> Option<Result<(), ManageError>> {
         let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
-        endpoint.call_timeout(http_addr(number), Manage(change), RESPONSE_TIMEOUT).await.ok()
+        let from = self.consensus.lock().last_committed_membership();
+        let response = endpoint.call_timeout(http_addr(number), Manage(change.clone()), RESPONSE_TIMEOUT).await.ok()?;
+        if response.is_ok() {
+            let committed = self.consensus.lock().memberships_since(from);
+            self.judge("changes", check_change(&change, &committed));
+        }
+        Some(response)
     }
 
     /// Asks until no leader has this node as a member. A leader first hands over its leadership.

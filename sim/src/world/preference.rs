@@ -11,10 +11,24 @@ use super::World;
 use super::clocks::elapsed;
 use super::operator::{RESPONSE_TIMEOUT, RETRY_INTERVAL};
 
+/// A preferred voter must have been fit for this many election timeouts.
+const WAIT_ELECTIONS: u32 = 10;
+/// The time within which a fast and healthy cluster then hands over.
+const TRANSFER_MAX: Duration = Duration::from_secs(1);
+
 impl World {
-    /// Prefers a machine's node until `ends`.
+    /// Prefers a machine's node until `ends`. If no other fault has happened, it must lead right after its wait.
     pub(super) async fn prefer(self: Arc<World>, number: u32, ends: Duration) {
+        let quiet = self.begin_quiet().filter(|begun| *begun == 1 && self.cluster.is_fast());
+        let (began, has_led) = (elapsed(), self.leader() == Some(number));
         self.set_preference(self.node_id(number).into_iter().collect(), ends).await;
+        let took = self.wait_until(ends.saturating_sub(elapsed()), |world| world.leader() == Some(number)).await;
+        if self.is_still_quiet(quiet) && !has_led {
+            let wait = Duration::from_millis(self.env.settings.election_max_ms) * WAIT_ELECTIONS;
+            let is_right = if took.is_some() { elapsed() >= began + wait } else { ends < began + wait + TRANSFER_MAX };
+            let wrong = (!is_right).then(|| format!("the preferred n{number} leads after {took:?}, not {wait:?}"));
+            self.env.observed.lock().judge("successors", wrong);
+        }
         sleep(ends.saturating_sub(elapsed())).await;
         self.set_preference(Vec::new(), ends + RESPONSE_TIMEOUT).await;
     }

@@ -10,10 +10,13 @@ use holdfast_raft::archive::{Break, Replay, ReplayError, Until};
 use holdfast_raft::disk::{Disk, SimDisk};
 use holdfast_raft::new_cluster::STATE_DIRECTORY;
 use holdfast_raft::version::readable;
+use rand::RngExt;
+use rand::rngs::SmallRng;
 
 use super::World;
 use super::backup::Backup;
 use super::backup_store::ClusterStore;
+use super::oversight::{Verdict, ensure};
 use super::restore::unpack;
 
 impl World {
@@ -48,9 +51,7 @@ impl World {
         let mut until = Until::End;
         loop {
             let disk = SimDisk::new(0);
-            unpack(&disk, backup).map_err(|error| error.to_string())?;
-            let replay = Replay::open(Arc::new(disk.clone()), store.cluster, readable()).await;
-            let replayed = match replay.map_err(|fault| fault.to_string())?.run(store, until).await {
+            let replayed = match open(&disk, store, backup).await?.run(store, until).await {
                 Ok(replayed) => replayed,
                 Err(ReplayError::Store(_)) => continue,
                 Err(ReplayError::Incomplete { reached, cause }) if until == Until::End => {
@@ -68,6 +69,37 @@ impl World {
             return Ok(Backup::of(state, files(&disk).map_err(|error| error.to_string())?));
         }
     }
+
+    /// Replays the archive of a cluster at rest up to a random entry and to that entry's time, and beyond its end.
+    pub(super) async fn drill_archive(&self, rng: &mut SmallRng) -> Verdict {
+        let lineage = self.env.ended_lineages.current();
+        let Some(((cluster, backup), end)) = self.env.store.backup_of(lineage).zip(self.env.store.archive_end(lineage))
+        else {
+            return Ok(());
+        };
+        if self.env.store.is_harmed(cluster) || end < backup.index {
+            return Ok(());
+        }
+        let store = ClusterStore { store: self.env.store.clone(), cluster };
+        let replay =
+            async |until| Ok::<_, String>(open(&SimDisk::new(0), &store, &backup).await?.run(&store, until).await);
+        let index = rng.random_range(backup.index..=end);
+        let at_index = replay(Until::Index(index)).await?.map_err(|error| error.to_string())?.state;
+        ensure!(at_index.index == index, "a replay up to entry {index} has {at_index:?}");
+        let at_time = replay(Until::Time(at_index.now_ms)).await?.map_err(|error| error.to_string())?.state;
+        ensure!(at_time.now_ms == at_index.now_ms, "a replay up to the time of {at_index:?} has {at_time:?}");
+        [at_index, at_time].into_iter().try_for_each(|state| self.env.witness.check_state(state))?;
+        let beyond = replay(Until::Index(u64::MAX)).await?;
+        let is_told =
+            matches!(beyond, Err(ReplayError::Incomplete { reached, cause: Break::Ends }) if reached.index >= end);
+        ensure!(is_told, "a replay beyond entry {end}, the archive's last, has {beyond:?}");
+        Ok(())
+    }
+}
+
+async fn open(disk: &SimDisk, store: &ClusterStore, backup: &Backup) -> Result<Replay, String> {
+    unpack(disk, backup).map_err(|error| error.to_string())?;
+    Replay::open(Arc::new(disk.clone()), store.cluster, readable()).await.map_err(|fault| fault.to_string())
 }
 
 fn files(disk: &SimDisk) -> std::io::Result<Vec<(String, Vec<u8>)>> {

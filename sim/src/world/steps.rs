@@ -24,8 +24,8 @@ impl World {
     }
 
     fn at_step(&self, step: Step<'_>) {
-        // The replay of an archive runs on no machine of the cluster.
-        let number = self.machine_here().unwrap_or(0);
+        // The operator's work on a copy of a directory is no step of the cluster.
+        let Some(number) = self.machine_here() else { return };
         let (mut seen, triggers) = (self.env.witness.witnessed(), &self.env.triggers);
         match step {
             Step::ProposalBegins { forwarded: true, .. } => {}
@@ -35,6 +35,7 @@ impl World {
             }
             Step::ProposalEnds { request, response } => {
                 let hashes = seen.proposals.remove(&request).unwrap_or_default().into_iter();
+                seen.unknown += u64::from(response == Err(&Unavailable::Unknown));
                 let steps = &mut seen.evidence.proposals;
                 match response {
                     Ok(responses) => {
@@ -87,8 +88,10 @@ impl World {
                     seen.evidence.claims.extend(self.claim(number, Reliance::FlushedState, index));
                 }
             }
-            Step::Applied { batch, applied, state, .. } => {
+            Step::Applied { log_id, batch, applied, state } => {
                 if (state.meta().lineage, applied.index) > seen.last_applied() {
+                    let after = (log_id.leader_id.term, state.state_hash());
+                    seen.states.insert((state.meta().lineage, applied.index), after);
                     seen.commit(batch, applied, state).expect("a state that has just applied an entry can be read");
                 }
             }

@@ -13,6 +13,7 @@ use holdfast_ledger::outcome::{Applied, Reply};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::{State, query};
+use holdfast_raft::backup::StateSummary;
 use holdfast_raft::format::{ENTRY_HEADER_BYTES, encode_entry};
 use holdfast_raft::state::StateStore;
 use holdfast_raft::types::{Entry, Payload};
@@ -21,6 +22,7 @@ use holdfast_raft::witness::RequestNumber;
 use parking_lot::{Mutex, MutexGuard};
 use xxhash_rust::xxh3::xxh3_128;
 
+use super::oversight::{Verdict, ensure};
 use crate::checks::inside::evidence::{Committed, InsideEvidence, NewOrder, ProposalStep, WaitingList, kind_of};
 use crate::reach::{Area, Reach};
 
@@ -43,6 +45,10 @@ pub(super) struct Witnessed {
     /// The end that each machine's log has last reported as synced, and the number of such reports.
     pub synced_ends: BTreeMap<u32, u64>,
     pub syncs: u64,
+    /// The number of proposals whose outcome was reported as unknown.
+    pub unknown: u64,
+    /// The term of each committed entry with commands, and the state's hash after it, by lineage and index.
+    pub states: BTreeMap<(u16, u64), (u64, u128)>,
     /// The number of entries after which the state is scanned again.
     next_scan: usize,
     /// The users who have ever asked to join the waiting list of each category. A restore may put them back on it.
@@ -57,6 +63,22 @@ impl Witness {
     /// Forgets the entries of lineages after this one. They are those of a restore that died before it served anybody.
     pub(super) fn forget_after(&self, lineage: u16) {
         self.witnessed().evidence.log.retain(|entry| entry.lineage <= lineage);
+        self.witnessed().states.retain(|(of, _), _| *of <= lineage);
+    }
+
+    /// Checks the hash of the state after an entry, if that entry is committed and has commands.
+    pub(super) fn check_entry(&self, place: (u16, u64), term: u64, hash: u128) -> Verdict {
+        let known = self.witnessed().states.get(&place).copied().filter(|(known, _)| *known == term);
+        ensure!(known.is_none_or(|(_, known)| known == hash), "the cluster had another state at {place:?}");
+        Ok(())
+    }
+
+    /// Checks that the cluster had this state.
+    pub(super) fn check_state(&self, state: StateSummary) -> Verdict {
+        let places = (state.lineage, 0)..=(state.lineage, state.index);
+        let known = self.witnessed().states.range(places).next_back().map(|(_, (_, hash))| *hash);
+        ensure!(known == Some(state.state_hash), "the cluster never had {state:?}");
+        Ok(())
     }
 
     pub fn evidence(&self) -> InsideEvidence {

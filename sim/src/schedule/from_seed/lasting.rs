@@ -85,6 +85,10 @@ const SINGLES: &[Single] = &[
     (|rng| FaultKind::SlowFailover { sync_ms: rng.random_range(300..=500) }, 15_000),
     (|rng| FaultKind::LargeFramesLost { node: Target::Leader, bytes_max: rng.random_range(1_000..=4_000) }, 14_000),
     (|rng| FaultKind::SlowCatchUp { node: Target::Follower, bytes_per_s: rng.random_range(20_000..=100_000) }, 14_000),
+    (|rng| FaultKind::LargeFramesLost { node: Target::Follower, bytes_max: rng.random_range(1_000..=4_000) }, 11_000),
+    (|rng| FaultKind::Stop { node: if rng.random_ratio(2, 3) { Target::Leader } else { Target::Follower } }, 500),
+    (|rng| FaultKind::Undo { node: Target::Node(rng.random_range(1..=3)) }, 3_000),
+    (|rng| FaultKind::Prefer { node: Target::Node(rng.random_range(2..=3)) }, 10_000),
 ];
 
 /// Adds one kind of fault to a fast cluster. A short one is repeated, after the cluster has recovered from it.
@@ -103,6 +107,10 @@ pub(super) fn add_single(schedule: &mut Schedule) {
         at_ms += for_ms + PAUSE_MS;
     }
     prolong(schedule, (at_ms - PAUSE_MS).saturating_sub(schedule.duration_ms));
+    if schedule.has_fault("stop") {
+        // A stop has to meet writes in flight.
+        (schedule.workload.buyers, schedule.workload.think_ms) = (4, 100);
+    }
 }
 
 /// A follower can open no connections. Once it knows that, the leader fails, and the other follower must take over.

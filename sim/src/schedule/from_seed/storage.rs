@@ -119,7 +119,7 @@ fn change_members(rng: &mut SmallRng, schedule: &mut Schedule, at_ms: u64) {
     push(schedule, at_ms, AWAY_MS / 2, changes.choose(rng).expect("there are some").clone());
 }
 
-/// One node gets a corrupt state, the next one a corrupt snapshot, and a third one perhaps both.
+/// One node gets a corrupt state, the next one a corrupt snapshot, and a third one both, or any part.
 fn corrupt(rng: &mut SmallRng, schedule: &mut Schedule, at_ms: u64) {
     let first = rng.random_range(0..schedule.nodes);
     let [one, other, third] = [0, 1, 2].map(|after| Target::Node((first + after) % schedule.nodes + 1));
@@ -127,9 +127,8 @@ fn corrupt(rng: &mut SmallRng, schedule: &mut Schedule, at_ms: u64) {
     push(schedule, at_ms + AWAY_MS / 3, QUIET_MS, FaultKind::Damage { node: one, part, harm: Corruption::Flip });
     let harm = *Corruption::ALL.choose(rng).expect("there are some");
     push(schedule, at_ms + AWAY_MS * 2 / 3, QUIET_MS, FaultKind::Damage { node: other, part: Part::Manifest, harm });
-    if rng.random() {
-        push(schedule, at_ms + AWAY_MS, QUIET_MS, FaultKind::BadBlock { node: third });
-    }
+    let any = FaultKind::Damage { node: third, part: *Part::ALL.choose(rng).expect("there are some"), harm };
+    push(schedule, at_ms + AWAY_MS, QUIET_MS, if rng.random() { FaultKind::BadBlock { node: third } } else { any });
 }
 
 /// A backup is restored twice, or the archive after a fault of its own or of the leader that writes it.

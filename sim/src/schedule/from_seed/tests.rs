@@ -90,6 +90,7 @@ fn all_kinds_of_faults_occur() {
         "slow_failover",
         "start_twice",
         "time_passes",
+        "undo",
     ];
     assert_eq!(kinds, of_families.chain(others).collect());
 }
