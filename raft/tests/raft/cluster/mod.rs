@@ -15,6 +15,7 @@ mod new_cluster;
 mod raise;
 mod reads_and_writes;
 mod refusals;
+mod reports;
 mod restarts;
 mod snapshots;
 mod successors;

@@ -8,7 +8,7 @@ use holdfast_raft::disk::{Disk, SimDisk};
 use holdfast_raft::fault::{Corruption, Fatal, StorageFault};
 use holdfast_raft::log_store::DurableEnd;
 use holdfast_raft::runtime::watch_channel;
-use holdfast_raft::snapshot::SnapshotFiles;
+use holdfast_raft::snapshot::{CHUNK_BYTES_MAX, FILES_MAX, FileRecord, Manifest, Position, SnapshotFiles};
 use holdfast_raft::state;
 use holdfast_raft::storage::Storage;
 use holdfast_raft::types::{Entry, LogId, SnapshotMeta};
@@ -341,4 +341,70 @@ async fn power_fails_at_every_step_of_an_install() {
         }
     }
     assert!(installed > 1 && before > 5, "{installed} after, {before} before");
+}
+
+/// Returns the manifest of a real snapshot, with these files in place of its own.
+async fn manifest_of(files: &[(&str, &[u8])]) -> Manifest {
+    let mut leader = lived(&SimDisk::new(1), &script::write(4, 5)).await;
+    let meta = drive::snapshot(&mut leader).await.expect("made").1.manifest().meta.clone();
+    let record = |(name, content): &(&str, &[u8])| FileRecord {
+        name: name.to_string(),
+        bytes: content.len() as u64,
+        crc32c: crc32c::crc32c(content),
+    };
+    Manifest { meta, files: files.iter().map(record).collect() }
+}
+
+#[tokio::test]
+async fn a_transfer_takes_whole_files_in_their_order_and_knows_its_position() {
+    let long = vec![7; CHUNK_BYTES_MAX + 1];
+    let manifest = manifest_of(&[("a-1.sst", b"one"), ("b_2", b""), ("c", b"three"), ("d", &long)]).await;
+    let disk = SimDisk::new(2);
+    let follower = drive::open(&disk).await;
+    let begin = async || follower.state.receive_snapshot(manifest.clone()).await.expect("begins");
+    begin().await.write(2, "three".into()).await.expect_err("the first file is missing");
+
+    let mut receiver = begin().await;
+    receiver.write(0, "one".into()).await.expect("taken");
+    receiver.write(2, "th".into()).await.expect("taken");
+    assert_eq!((receiver.position(), receiver.received_bytes()), (Position { file: 2, bytes: 2 }, 5));
+    receiver.write(0, "e".into()).await.expect_err("that file is complete");
+    receiver.write(2, "".into()).await.expect_err("an empty chunk");
+    receiver.write(2, "ree".into()).await.expect("taken");
+    receiver.write(3, long.clone().into()).await.expect_err("too large a chunk");
+    for chunk in long.chunks(CHUNK_BYTES_MAX) {
+        receiver.write(3, chunk.to_vec().into()).await.expect("taken");
+    }
+    let files = receiver.finish().await.expect("complete");
+    manifest.verify(&disk.power_lost(), files.path()).expect("all files are durable, also the empty one");
+}
+
+#[tokio::test]
+async fn only_a_few_snapshots_are_received_at_once() {
+    let (manifest, follower) = (manifest_of(&[("a", b"one")]).await, drive::open(&SimDisk::new(2)).await);
+    let mut begun = Vec::new();
+    for _ in 0..4 {
+        begun.push(follower.state.receive_snapshot(manifest.clone()).await.expect("begins"));
+    }
+    let fifth = follower.state.receive_snapshot(manifest.clone()).await.expect_err("one too many");
+    assert_eq!(fifth.kind(), io::ErrorKind::QuotaExceeded);
+    begun.pop();
+    follower.state.receive_snapshot(manifest).await.expect("an abandoned one has made room");
+}
+
+#[tokio::test]
+async fn a_manifest_has_a_limited_number_of_plain_names_in_their_order() {
+    let manifest = manifest_of(&[]).await;
+    let is_taken = |names: &[&str]| {
+        let files = names.iter().map(|name| FileRecord { name: name.to_string(), bytes: 0, crc32c: 0 }).collect();
+        Manifest { files, ..manifest.clone() }.check().is_ok()
+    };
+    let (long, many) = ("x".repeat(256), Vec::from_iter((0..=FILES_MAX).map(|number| format!("{number:06}"))));
+    let many = Vec::from_iter(many.iter().map(String::as_str));
+    assert!(is_taken(&["A-1.sst", "b_2", &long[1..]]) && is_taken(&many[1..]));
+    let rejected: [&[&str]; 8] =
+        [&[""], &[&long], &[".."], &["a/b"], &["holdfast-manifest"], &["a", "a"], &["b", "a"], &many];
+    for names in rejected {
+        assert!(!is_taken(names), "{:?}", names.first());
+    }
 }

@@ -10,6 +10,7 @@ use holdfast_raft::fault::Fatal;
 use holdfast_raft::log_store::LogStore;
 use holdfast_raft::runtime::watch_channel;
 use holdfast_raft::state::{self, StateSettings};
+use holdfast_raft::storage::{Storage, StorageSettings};
 use holdfast_raft::types::{Entry, TypeConfig};
 use openraft::EntryPayload;
 use openraft::storage::{IOFlushed, RaftLogReader, RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
@@ -157,4 +158,20 @@ async fn apply_waits_when_too_much_is_not_flushed() {
     applying.await.expect("no panic").expect("applied");
     assert_eq!(handle.applied_index(), 200);
     assert_eq!(handle.with_state(|state| state.meta().users), 200);
+}
+
+#[tokio::test]
+async fn long_entries_are_read_in_chunks_from_memory_and_from_the_disk() {
+    let sizes = [5 << 20, 3 << 20, 100, 3 << 20];
+    let entries: Vec<Entry> = (0..).zip(sizes).map(|(index, bytes)| drive::filler(1, index, bytes)).collect();
+    for recent_bytes_max in [0, 64 << 20] {
+        let settings = StorageSettings { recent_bytes_max, ..drive::small() };
+        let mut storage = Storage::open(drive::shared(&SimDisk::new(1)), settings).await.expect("opens");
+        drive::append(&mut storage, entries.clone()).await.expect("appended");
+        for (from, count) in [(0, 1), (1, 2), (2, 2)] {
+            let chunk = storage.log.limited_get_log_entries(from, u64::MAX).await.expect("reads");
+            assert_eq!(chunk.len(), count, "from {from}, with {recent_bytes_max} bytes in memory");
+        }
+        assert!(drive::log(&mut storage).await == entries);
+    }
 }
