@@ -20,7 +20,7 @@ use super::restores::{captured, created, lost_charges, lost_id, restore_and_reco
 use super::world::{Person, World, usual};
 
 /// Returns a buyer, their payment that is to be voided, and its charge, whose money is taken.
-async fn late_payment(world: &World, bank: &Sandbox) -> (Person, String, String) {
+pub async fn late_payment(world: &World, bank: &Sandbox) -> (Person, String, String) {
     let (buyer, order, payment) = world.paid_with("tok_visa").await;
     let charge = captured(bank, order.parse().unwrap(), payment.parse().unwrap()).await;
     world.as_system(Command::ReleaseLock { order: order.parse().unwrap() }).await;

@@ -1,12 +1,16 @@
 //! Payments: the saga, its providers and its webhooks against a real node and its routes.
 
 mod abandoned;
+mod account_events;
+mod client;
 mod confirmations;
 mod credentials;
 mod daily_run;
 mod deployment;
+mod instances;
 mod late_money;
 mod money_back;
+mod monitoring;
 mod old_data;
 mod ordering;
 mod partial_refunds;

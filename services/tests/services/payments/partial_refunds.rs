@@ -118,6 +118,14 @@ async fn a_refund_fails_unsent_if_the_provider_does_not_list_the_earlier_ones() 
     let hiding = Arc::new(Scripted { bank: paid.bank.clone(), hides_refunds: true, ..Scripted::default() });
     assert_eq!(paid.work(hiding).await, PaymentProgress::Done);
     assert_eq!((paid.recorded().await, paid.paid_back()), (json!([[["failed", 500]], 0]), Vec::new()));
+
+    let with_journal = Paid::new().await;
+    let hiding = Arc::new(Scripted { bank: with_journal.bank.clone(), hides_refunds: true, ..Scripted::default() });
+    for provider in [with_journal.bank.clone() as Arc<dyn PaymentProvider>, hiding] {
+        with_journal.refund("5").await;
+        assert_eq!(with_journal.work(provider).await, PaymentProgress::Done);
+    }
+    assert_eq!(with_journal.recorded().await, json!([[["done", 500], ["failed", 500]], 500]));
 }
 
 #[tokio::test(start_paused = true)]

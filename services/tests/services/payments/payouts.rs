@@ -7,7 +7,7 @@ use holdfast_events::wire::payments::payouts::Work;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::PayoutId;
 use holdfast_services::payments::payout_provider::{NewTransfer, PayoutProvider, TransferFilter};
-use holdfast_services::payments::provider::{PaymentProvider, ProviderKind};
+use holdfast_services::payments::provider::{PaymentProvider, ProviderError, ProviderKind};
 use holdfast_services::payments::reconcile::{Kind, reconcile, record};
 use holdfast_services::payments::sandbox::Sandbox;
 use serde_json::{Value, json};
@@ -176,4 +176,77 @@ async fn a_restore_to_before_the_first_payout_finds_the_transfers_and_pauses() {
     shop.serve(ProviderKind::StripeTest).await;
     assert_eq!(shop.balance().await["paidOut"], 5);
     assert_eq!(shop.operator.get("/api/operator/payout-policy").await["paused"], true);
+}
+
+#[tokio::test(start_paused = true)]
+async fn reconcile_leaves_the_transfers_of_a_seller_with_an_open_request_to_its_attempt() {
+    let (shop, request) = Shop::with_request().await;
+    shop.send_outside(&request, 500).await;
+    let provider = Scripted { bank: shop.bank.clone(), kind: ProviderKind::StripeTest, ..Scripted::default() };
+    let report = reconcile(&shop.world.signed(Service::Payments), &provider).await.unwrap();
+    assert_eq!((report.under_way, report.differences), (1, Vec::new()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_transfer_that_fails_shows_its_reason_and_only_an_uncertain_one_is_retried() {
+    let refused = |code: &str| ProviderError::Refused(code.into());
+    for (error, lacks_currency, failure, attempts) in [
+        (refused("balance_insufficient"), false, "balance_insufficient", 1),
+        (refused("balance_insufficient"), true, "currency_not_settled", 1),
+        (refused("account_invalid"), true, "account_invalid", 1),
+        (ProviderError::Fault("the key lacks a right".into()), false, "the key lacks a right", 3),
+    ] {
+        let (mut shop, _) = Shop::with_request().await;
+        let kind = ProviderKind::StripeTest;
+        let provider = Arc::new(Scripted { kind, transfer_error: Some(error), lacks_currency, ..Scripted::default() });
+        // The backoffs are 2, 4 and 8 s.
+        shop.world.saga(provider.clone()).run(tokio::time::sleep(Duration::from_secs(3 * attempts as u64))).await;
+        assert_eq!(
+            (shop.balance().await["failure"].as_str(), provider.take_count("transfer")),
+            (Some(failure), attempts)
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_seller_gets_a_new_account_only_for_another_country_or_a_deleted_one() {
+    let world = World::new(usual()).await;
+    let (mut seller, policy) = (world.person().await, json!({ "enabled": true }));
+    world.operator().await.send("PUT", "/api/operator/payout-policy", Some(policy)).await.is(200);
+    let provider = Arc::new(Scripted::default());
+    world.start(provider.clone());
+    // The country for which the seller wants a link, the provider's account, and what results.
+    for (country, is_ready, created, status) in [
+        (Some("DE"), Some(false), 1, "incomplete"),
+        (Some("DE"), Some(false), 0, "incomplete"),
+        (None, None, 0, "incomplete"),
+        (Some("DE"), None, 1, "incomplete"),
+        (Some("FR"), Some(false), 1, "incomplete"),
+        (None, Some(true), 0, "ready"),
+    ] {
+        provider.set_readiness(is_ready);
+        if let Some(country) = country {
+            seller.send("POST", "/api/sales/payout-account", Some(json!({ "country": country }))).await.is(200);
+        }
+        assert_eq!(seller.get("/api/sales/payout-account").await["status"], status);
+        assert_eq!(provider.take_count("create_account"), created, "{country:?} {is_ready:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_key_of_the_shops_mode_creates_accounts() {
+    // A live key does not make the shop live before its first payment.
+    for (kind, code) in
+        [(ProviderKind::StripeLive, "payout_account_refused"), (ProviderKind::Sandbox, "payout_account_pending")]
+    {
+        let world = World::new(usual()).await;
+        let provider = Some(holdfast_ledger::entities::Provider::StripeTest);
+        world.as_system(Command::SetDeployment { provider, relays_events: None }).await;
+        let (mut seller, policy) = (world.person().await, json!({ "enabled": true }));
+        world.operator().await.send("PUT", "/api/operator/payout-policy", Some(policy)).await.is(200);
+        let provider = Arc::new(Scripted { kind, ..Scripted::default() });
+        world.start(provider.clone());
+        let response = seller.send("POST", "/api/sales/payout-account", Some(json!({ "country": "DE" }))).await;
+        assert_eq!((response.code(), provider.take_count("create_account")), (code, 0));
+    }
 }

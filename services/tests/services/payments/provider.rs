@@ -1,15 +1,17 @@
 //! Providers that violate their guarantees.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt, TryFutureExt};
-use holdfast_services::payments::payout_provider::PayoutProvider;
+use holdfast_ledger::money::Currency;
+use holdfast_services::payments::payout_provider::{NewTransfer, PayoutProvider, TransferFilter, TransferPage};
 use holdfast_services::payments::provider::{
-    Authorization, Charge, Intent, NewRefund, PaymentProvider, ProviderError, ProviderKind, ProviderRefund, Refund,
-    Submission,
+    Authorization, Charge, Intent, MoneyBackEvent, NewRefund, PaymentProvider, ProviderError, ProviderKind,
+    ProviderRefund, Refund, Submission,
 };
 use holdfast_services::payments::sandbox::Sandbox;
 
@@ -119,6 +121,16 @@ pub struct Scripted {
     pub ledger: Option<String>,
     /// The time of creation that all charges have, in seconds since the Unix epoch.
     pub created_s: Option<u64>,
+    /// The most charges in a page of their list.
+    pub page_rows: Option<usize>,
+    /// Whether the account has an event for each refund.
+    pub has_events: bool,
+    /// Whether an instance can serve alone, so that the others stand by.
+    pub has_standbys: bool,
+    /// The rejection of every transfer to a seller.
+    pub transfer_error: Option<ProviderError>,
+    /// Whether the shop can have no balance in the currency of its sellers.
+    pub lacks_currency: bool,
     pub script: Script,
 }
 
@@ -130,9 +142,48 @@ pub struct Script {
     refund: Mutex<Option<Result<Refund, ProviderError>>>,
     refund_keys: Mutex<Vec<String>>,
     first_void_key: OnceLock<String>,
+    requests: Mutex<Vec<&'static str>>,
+    is_down: AtomicBool,
+    payments_per_s: AtomicU32,
+    /// What the provider says about every seller's account, in place of the sandbox.
+    readiness: Mutex<Option<Option<bool>>>,
 }
 
 impl Scripted {
+    /// Begins or ends an outage of the requests that [`Scripted::take_count`] counts.
+    pub fn set_down(&self, is_down: bool) {
+        self.script.is_down.store(is_down, Ordering::Relaxed);
+    }
+
+    pub fn set_rate(&self, payments_per_s: u32) {
+        self.script.payments_per_s.store(payments_per_s, Ordering::Relaxed);
+    }
+
+    /// Sets whether the sellers' accounts are ready. `None` deletes them.
+    pub fn set_readiness(&self, is_ready: Option<bool>) {
+        *self.script.readiness.lock().unwrap() = Some(is_ready);
+    }
+
+    /// Returns how often a request was made since the last call for it.
+    pub fn take_count(&self, request: &str) -> usize {
+        self.script.requests.lock().unwrap().extract_if(.., |made| *made == request).count()
+    }
+
+    /// Counts a request, and makes it unless the provider is down.
+    fn counted<'a, T>(
+        &'a self,
+        request: &'static str,
+        make: impl Future<Output = Result<T, ProviderError>> + Send + 'a,
+    ) -> BoxFuture<'a, Result<T, ProviderError>> {
+        self.script.requests.lock().unwrap().push(request);
+        let is_down = self.script.is_down.load(Ordering::Relaxed);
+        async move { if is_down { Err(ProviderError::Unreachable("status 503".into())) } else { make.await } }.boxed()
+    }
+
+    fn sandbox_payouts(&self) -> &dyn PayoutProvider {
+        self.bank.payouts().unwrap()
+    }
+
     /// Sets the error of all later authorisations. `None` accepts them.
     pub fn refuses(&self, refusal: Option<ProviderError>) {
         *self.script.refusal.lock().unwrap() = refusal;
@@ -170,11 +221,28 @@ impl PaymentProvider for Scripted {
     }
 
     fn payouts(&self) -> Option<&dyn PayoutProvider> {
-        self.bank.payouts()
+        Some(self)
+    }
+
+    fn payments_per_s(&self) -> u32 {
+        self.script.payments_per_s.load(Ordering::Relaxed)
+    }
+
+    fn can_serve_alone(&self) -> bool {
+        self.has_standbys
+    }
+
+    fn given_back(&self, _since_s: u64) -> BoxFuture<'_, Result<Vec<MoneyBackEvent>, ProviderError>> {
+        let mut events = Vec::new();
+        for line in self.bank.charges().into_iter().filter(|_| self.has_events) {
+            let event = |refund: ProviderRefund| MoneyBackEvent { id: refund.id, intent_id: line.intent_id.clone() };
+            events.extend(self.bank.refunds_of(&line.intent_id).into_iter().map(event));
+        }
+        self.counted("given_back", async { Ok(events) })
     }
 
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
-        tokio::time::sleep(self.creation).then(|()| self.bank.create_intent(key, charge)).boxed()
+        self.counted("create_intent", tokio::time::sleep(self.creation).then(|()| self.bank.create_intent(key, charge)))
     }
 
     fn authorize<'a>(
@@ -249,11 +317,62 @@ impl PaymentProvider for Scripted {
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
-        self.bank.inspect(intent_id).map_ok(|intent| Intent { created_s: self.created_s, ..intent }).boxed()
+        self.counted(
+            "inspect",
+            self.bank.inspect(intent_id).map_ok(|intent| Intent { created_s: self.created_s, ..intent }),
+        )
     }
 
     fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>> {
         let named = |intent| Intent { ledger: self.ledger.clone(), created_s: self.created_s, ..intent };
-        self.bank.list(after).map_ok(move |all| all.into_iter().map(named).collect()).boxed()
+        let rows = self.page_rows.unwrap_or(usize::MAX);
+        self.counted("list", self.bank.list(after).map_ok(move |all| all.into_iter().take(rows).map(named).collect()))
+    }
+}
+
+impl PayoutProvider for Scripted {
+    fn create_account<'a>(
+        &'a self,
+        key: &'a str,
+        email: &'a str,
+        country: &'a str,
+    ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.counted("create_account", self.sandbox_payouts().create_account(key, email, country))
+    }
+
+    fn is_ready<'a>(&'a self, _account: &'a str) -> BoxFuture<'a, Result<Option<bool>, ProviderError>> {
+        std::future::ready(Ok(self.script.readiness.lock().unwrap().unwrap_or(Some(true)))).boxed()
+    }
+
+    fn settles_in(&self, _currency: Currency) -> BoxFuture<'_, Result<bool, ProviderError>> {
+        std::future::ready(Ok(!self.lacks_currency)).boxed()
+    }
+
+    fn onboarding_link<'a>(
+        &'a self,
+        account: &'a str,
+        return_url: &'a str,
+    ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.sandbox_payouts().onboarding_link(account, return_url)
+    }
+
+    fn transfer<'a>(
+        &'a self,
+        key: &'a str,
+        ledger: &'a str,
+        new: &'a NewTransfer,
+    ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        match self.transfer_error.clone() {
+            Some(error) => self.counted("transfer", async { Err(error) }),
+            None => self.sandbox_payouts().transfer(key, ledger, new),
+        }
+    }
+
+    fn transfers<'a>(
+        &'a self,
+        filter: TransferFilter<'a>,
+        after: Option<&'a str>,
+    ) -> BoxFuture<'a, Result<TransferPage, ProviderError>> {
+        self.sandbox_payouts().transfers(filter, after)
     }
 }

@@ -18,10 +18,10 @@ use holdfast_testkit::world::short_locks;
 use serde_json::{Value, json};
 
 use super::provider::Scripted;
-use super::restores::{created, lost_id};
+use super::restores::{created, lost_charges, lost_id};
 use super::world::{World, key, usual};
 
-/// Routes that lead to a restored ledger if the path ends with `from`, and otherwise to the lost one.
+/// Routes that lead to a restored ledger if the path ends with `from` or concerns lost charges, and otherwise to the lost one.
 struct RestoredMeanwhile {
     lost: InProcess<Router, Body>,
     restored: InProcess<Router, Body>,
@@ -30,7 +30,12 @@ struct RestoredMeanwhile {
 
 impl Api for RestoredMeanwhile {
     fn call(&self, request: http::Request<Bytes>) -> BoxFuture<'_, Result<http::Response<Bytes>, Unreachable>> {
-        if request.uri().path().ends_with(self.from) { self.restored.call(request) } else { self.lost.call(request) }
+        let path = request.uri().path();
+        if path.ends_with(self.from) || path.contains("/lost-charges") {
+            self.restored.call(request)
+        } else {
+            self.lost.call(request)
+        }
     }
 }
 
@@ -60,6 +65,18 @@ async fn money_that_is_held_for_a_payment_which_a_restore_has_lost_is_released()
     let (_restored, saga) = saga_across_a_restore(&world, "/authorized", bank.clone()).await;
     saga.drive(payment.parse().unwrap()).await;
     assert_eq!(bank.charges()[0].standing, ChargeStatus::Voided);
+}
+
+#[tokio::test(start_paused = true)]
+async fn money_that_is_taken_for_a_payment_which_a_restore_has_lost_is_listed_with_its_refunds() {
+    let (world, bank) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+    let (_, _, payment) = world.paid_with("tok_bank_500").await;
+    let (restored, saga) = saga_across_a_restore(&world, "/authorized", bank.clone()).await;
+    assert_eq!(saga.drive(payment.parse().unwrap()).await, PaymentProgress::Waits);
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    bank.give_back(&bank.charges()[0].intent_id, Some(500)).unwrap();
+    saga.drive(payment.parse().unwrap()).await;
+    assert_eq!(lost_charges(&restored).await[0]["journal"]["movements"][1]["amountMinor"], 500);
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,16 +1,19 @@
 //! One node with its routes, a buyer and a seller, and as many payment services as a test wants.
 
-use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use axum::Router;
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
 use holdfast_api::Settings;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities::{Policy, Roles};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::version::{Version, Versions};
 use holdfast_raft::node::{Node, Options};
-use holdfast_services::client::{InProcess, Signed};
+use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::payments::provider::PaymentProvider;
 use holdfast_services::payments::{self, BackoffSettings, Saga};
@@ -90,6 +93,16 @@ impl World {
         saga
     }
 
+    /// Starts a payments service with these settings, on a link of its own.
+    pub fn start_with(&self, provider: Arc<dyn PaymentProvider>, settings: payments::Settings) -> (Saga, Arc<Link>) {
+        let link = Arc::new(Link { api: self.api(), is_down: AtomicBool::new(false), requests: Mutex::default() });
+        let saga =
+            Saga::new(Signed::new(link.clone(), key(Service::Payments), "holdfast", clock::wall()), provider, settings);
+        let running = saga.clone();
+        tokio::spawn(async move { running.run(std::future::pending()).await });
+        (saga, link)
+    }
+
     /// Returns a payments service that is not started.
     pub fn saga(&self, provider: Arc<dyn PaymentProvider>) -> Saga {
         self.saga_by(self.signed(Service::Payments), provider)
@@ -141,6 +154,34 @@ impl World {
         let (mut buyer, order) = self.order().await;
         let payment = buyer.pay(&order, token).await;
         (buyer, order, payment)
+    }
+}
+
+/// A service's connection to the routes, which counts its requests and can fail.
+pub struct Link {
+    api: InProcess<Router, axum::body::Body>,
+    is_down: AtomicBool,
+    requests: Mutex<Vec<String>>,
+}
+
+impl Link {
+    pub fn set_down(&self, is_down: bool) {
+        self.is_down.store(is_down, Ordering::Relaxed);
+    }
+
+    /// Returns the number of requests with this in their URI, and forgets those.
+    pub fn take_count(&self, part: &str) -> usize {
+        self.requests.lock().unwrap().extract_if(.., |uri| uri.contains(part)).count()
+    }
+}
+
+impl Api for Link {
+    fn call(&self, request: http::Request<Bytes>) -> BoxFuture<'_, Result<http::Response<Bytes>, Unreachable>> {
+        self.requests.lock().unwrap().push(request.uri().to_string());
+        match self.is_down.load(Ordering::Relaxed) {
+            true => Box::pin(async { Err(Unreachable("the connection is refused".into())) }),
+            false => self.api.call(request),
+        }
     }
 }
 
