@@ -9,6 +9,7 @@ mod cut_off;
 mod nats;
 mod payment_steps;
 mod relay;
+mod retries;
 mod servers;
 mod support;
 mod wire;

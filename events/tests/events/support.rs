@@ -40,6 +40,8 @@ struct Inner {
     losses: u32,
     leads: bool,
     now_ms: u64,
+    /// The numbers of acknowledgements and of reads of rows that are still to fail.
+    failures: (u32, u32),
 }
 
 impl Ledger {
@@ -52,6 +54,7 @@ impl Ledger {
             losses: 0,
             leads: true,
             now_ms: 1_700_000_000_000,
+            failures: (0, 0),
         };
         Ledger(Arc::new(Shared { cluster, inner: Mutex::new(inner), news: Notify::new() }))
     }
@@ -117,6 +120,16 @@ impl Ledger {
         self.with(|inner| inner.leads = leads);
     }
 
+    /// Begins another lineage while its relay runs.
+    pub fn set_lineage(&self, lineage: u16) {
+        self.with(|inner| inner.lineage = lineage);
+    }
+
+    /// Sets how many of the next acknowledgements fail, and reads of the first page. Returns the earlier numbers.
+    pub fn fail(&self, acknowledgements: u32, reads: u32) -> (u32, u32) {
+        self.with(|inner| std::mem::replace(&mut inner.failures, (acknowledgements, reads)))
+    }
+
     /// Removes acknowledged events before `first`, as if their retention had passed, and returns the first event that
     /// is left.
     pub fn trim(&self, first: u64) -> u64 {
@@ -139,6 +152,12 @@ impl Ledger {
     pub fn forget(&self, count: usize) {
         self.with(|inner| inner.events.truncate(inner.events.len() - count));
     }
+}
+
+fn count_down(failures: &mut u32) -> Result<(), Unavailable> {
+    let Some(left) = failures.checked_sub(1) else { return Ok(()) };
+    *failures = left;
+    Err(Unavailable::Stopping)
 }
 
 fn ticket_body(title: &str) -> EventBody {
@@ -167,6 +186,9 @@ impl Outbox for Ledger {
     }
 
     async fn rows(&self, after: u64, limit: usize) -> Result<Rows, Unavailable> {
+        if limit > 1 && after == 0 {
+            self.with(|inner| count_down(&mut inner.failures.1))?;
+        }
         Ok(self.with(|inner| Rows {
             events: inner
                 .events
@@ -200,6 +222,7 @@ impl Outbox for Ledger {
     }
 
     async fn acknowledge(&self, upto: u64, losses: u32) -> Result<(), Unavailable> {
+        self.with(|inner| count_down(&mut inner.failures.0))?;
         self.with(|inner| {
             if losses == inner.losses {
                 inner.acked = inner.acked.max(upto);
