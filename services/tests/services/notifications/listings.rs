@@ -29,22 +29,6 @@ pub(super) fn news(news: News) -> Event {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_seller_hears_of_the_operators_decision_while_it_stands() {
-    for (decision, reason, sentence) in [
-        (News::TicketsBarred(ticket()), Some("No such row"), Some("No such row")),
-        (News::TicketsBarred(ticket()), None, None),
-        (News::TicketsUnbarred(ticket()), None, Some("allows these tickets again")),
-        (News::TicketsUnbarred(ticket()), Some("No such row"), None),
-    ] {
-        let routes = Routes::with_buyer("Floor");
-        withdrawn(&routes, reason);
-        let texts = sent(&routes, &[news(decision)]).await.texts("listing");
-        assert!(sentence.map_or(texts.is_empty(), |it| texts.len() == 1 && texts[0].contains(it)), "{texts:?}");
-        assert!(texts.iter().all(|text| text.contains("seat 7") && !text.contains("seat 8")), "{texts:?}");
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_confirmation_has_the_note_and_the_face_value_in_the_buyers_language() {
     let routes = Routes::with_buyer("Floor");
     let line = json!({ "id": ticket(), "title": "Floor", "price": 19.99, "note": "Restricted view", "faceValue": 25 });
@@ -73,16 +57,4 @@ pub fn left_line(reason: LeftReason) -> Event {
     let status = PlaceStatus::Left(reason);
     let body = EventBody::Place { place: PlaceId(id(6)), ticket: ticket(), user: buyer(), status };
     event(EventType::LineLeft, id(6), 1, body)
-}
-
-#[tokio::test(start_paused = true)]
-async fn people_in_line_hear_of_a_withdrawal() {
-    for (reason, status, emails) in
-        [(LeftReason::Closed, "withdrawn", 1), (LeftReason::Closed, "sold", 0), (LeftReason::User, "withdrawn", 0)]
-    {
-        let routes = Routes::with_buyer("Floor");
-        routes.change(format!("GET /api/tickets/{}", ticket()), json!({ "status": status }));
-        let texts = sent(&routes, &[left_line(reason)]).await.texts("line-closed");
-        assert_eq!(texts.len(), emails, "{texts:?}");
-    }
 }

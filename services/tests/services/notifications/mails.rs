@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use holdfast_events::memory::Faults;
+use holdfast_ledger::entities::{RefundReason, RefundStatus};
 use holdfast_ledger::event::{EventType, News};
 use holdfast_services::notifications::SentLog;
 use holdfast_services::notifications::transport::DirectoryTransport;
@@ -347,24 +348,13 @@ async fn banned_and_erased_users_get_no_email() {
     }
 }
 
-/// Accepts all emails but those about expired locks, which it rejects temporarily.
-struct Choosy(SentEmails);
-
-impl EmailTransport for Choosy {
-    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
-        if email.name().starts_with("expired.") {
-            return std::future::ready(Err(DeliveryError::Refused("its policy".into()))).boxed();
-        }
-        self.0.deliver(email)
-    }
-}
-
 /// A large email provider may reject its recipients for hours.
 #[tokio::test(start_paused = true)]
 async fn emails_that_wait_hold_up_no_others() {
     let routes = Routes::with_buyer("Floor");
     let post = SentEmails::default();
-    let choosy = Arc::new(Choosy(post.clone()));
+    let error = Mutex::new(Some(DeliveryError::Refused("its policy".into())));
+    let choosy = Arc::new(MailServer { error, concerns: "expired.", sent: post.clone() });
     let mut running = Running::start(&routes, choosy, SentLog::memory(100), false).await;
     for version in 0..520 {
         // After hours, the next retry is minutes away, and so after the end of this test.
@@ -391,4 +381,32 @@ async fn an_email_waits_for_a_cluster_that_is_away() {
     routes.set(order_path, 200, response);
     until("the mail", async || post.names().len() == 1).await;
     running.end().await;
+}
+
+/// A mail server that takes five minutes for each email.
+struct Slow(SentEmails);
+
+impl EmailTransport for Slow {
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
+        self.0.deliver(email).then(|result| tokio::time::sleep(Duration::from_secs(300)).map(|()| result)).boxed()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_mail_server_gets_each_email_once_and_the_logo_is_read_once() {
+    let (routes, post) = (Routes::with_buyer("Floor"), SentEmails::default());
+    let logo = json!({ "url": "/api/organisers/1/logo?v=2", "width": 192, "height": 96 });
+    routes.change_ticket(json!({ "showId": id(20) }));
+    routes.set(format!("GET /api/shows/{}", id(20)), 200, json!({ "seller": { "name": "Forum", "logo": logo } }));
+    routes.set("GET /api/organisers/1/logo", 200, json!("the organiser's bytes"));
+    let mut running = Running::start(&routes, Arc::new(Slow(post.clone())), SentLog::memory(1_000), false).await;
+    for number in 100..240 {
+        running.publish(&refunds::refund(number, RefundReason::Amount, RefundStatus::Done, 500)).await;
+    }
+    tokio::time::sleep(Duration::from_secs(10)).await;
+    assert!((64..=128).contains(&post.names().len()), "{} at a time", post.names().len());
+    tokio::time::sleep(Duration::from_secs(900)).await;
+    assert!(running.is_done() && post.names().len() == 140, "{}", post.names().len());
+    let reads = |end| routes.asked().iter().filter(|call| call.ends_with(end)).count();
+    assert_eq!([reads("/logo"), reads("/branding")], [1, 1]);
 }

@@ -13,6 +13,7 @@ mod receipts;
 mod refunds;
 mod resent;
 mod seasons;
+mod situations;
 mod smtp;
 mod tickets;
 mod transfers;
@@ -72,9 +73,12 @@ fn order() -> OrderId {
     OrderId(id(3))
 }
 
-/// The cluster's routes, as far as a test needs them: path → status and body.
+/// The status of a route that never responds.
+const SILENT: u16 = 0;
+
+/// The cluster's routes, as far as a test needs them: path → status and body. It keeps all requests with their bodies.
 #[derive(Clone, Default)]
-struct Routes(Arc<Mutex<BTreeMap<String, (u16, Value)>>>, Arc<Mutex<Vec<String>>>);
+struct Routes(Arc<Mutex<BTreeMap<String, (u16, Value)>>>, Arc<Mutex<Vec<(String, Bytes)>>>);
 
 impl Routes {
     fn set(&self, call: impl Into<String>, status: u16, body: Value) {
@@ -83,7 +87,16 @@ impl Routes {
 
     /// Returns the method and path of all requests so far.
     fn asked(&self) -> Vec<String> {
-        self.1.lock().unwrap().clone()
+        self.1.lock().unwrap().iter().map(|(call, _)| call.clone()).collect()
+    }
+
+    /// Returns the path and the body of each `POST` so far whose path ends like this.
+    fn posted(&self, end: &str) -> Vec<(String, Value)> {
+        let post = |(call, body): &(String, Bytes)| {
+            let path = call.strip_prefix("POST ").filter(|path| path.ends_with(end))?;
+            Some((path.to_string(), serde_json::from_slice(body).unwrap_or_default()))
+        };
+        self.1.lock().unwrap().iter().filter_map(post).collect()
     }
 
     /// Returns routes for a buyer with an order of one ticket, whose seller has no address.
@@ -120,10 +133,20 @@ impl Routes {
 impl Api for Routes {
     fn call(&self, request: http::Request<Bytes>) -> BoxFuture<'_, Result<http::Response<Bytes>, Unreachable>> {
         let call = format!("{} {}", request.method(), request.uri().path());
-        self.1.lock().unwrap().push(call.clone());
+        self.1.lock().unwrap().push((call.clone(), request.body().clone()));
         assert!(request.headers().contains_key("authorization"), "a service says who it is");
         let (status, mut body) = self.0.lock().unwrap().get(&call).cloned().unwrap_or((404, json!({ "errors": [] })));
+        if status == SILENT {
+            return std::future::pending().boxed();
+        }
         usual::complete(&call, &mut body);
+        // The outbox has pages of two events.
+        if let Some(Value::Array(events)) = body.get_mut("events") {
+            let after = request.uri().query().and_then(|query| query.split_once("after="));
+            let number = |text: &str| text.parse::<u64>().expect("a number");
+            events.retain(|event| event["seq"].as_str().map(number) > after.map(|(_, after)| number(after)));
+            events.truncate(2);
+        }
         // A node signs into a guest's link what the service has named (`contact` in the API's `directory.rs`).
         if let (Some(Value::String(link)), Some(query)) = (body.get_mut("guestLink"), request.uri().query()) {
             link.push_str(&query.replace('=', "-"));
@@ -153,6 +176,24 @@ impl EmailTransport for SentEmails {
     fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
         self.0.lock().unwrap().push(email.clone());
         std::future::ready(Ok(())).boxed()
+    }
+}
+
+/// A mail server that can fail.
+#[derive(Default)]
+struct MailServer {
+    error: Mutex<Option<DeliveryError>>,
+    /// The error concerns the emails whose names begin like this.
+    concerns: &'static str,
+    sent: SentEmails,
+}
+
+impl EmailTransport for MailServer {
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
+        match self.error.lock().unwrap().clone().filter(|_| email.name().starts_with(self.concerns)) {
+            Some(error) => std::future::ready(Err(error)).boxed(),
+            None => self.sent.deliver(email),
+        }
     }
 }
 
@@ -264,12 +305,13 @@ impl SentEmails {
 }
 
 impl Running {
-    async fn has_handled_all(&self) {
+    fn is_done(&self) -> bool {
         let is_done = |durable: &&str| self.broker.unacknowledged(&ledger_stream(0), durable) == 0;
-        until("all events are handled", async || {
-            ["notifications", "notifications-locks", "notifications-notices"].iter().all(is_done)
-        })
-        .await;
+        ["notifications", "notifications-locks", "notifications-notices"].iter().all(is_done)
+    }
+
+    async fn has_handled_all(&self) {
+        until("all events are handled", async || self.is_done()).await;
     }
 }
 

@@ -65,11 +65,11 @@ async fn a_test_email_is_tried_once_and_reported() {
     let (routes, report) = (Routes::with_buyer("Floor"), format!("POST /api/services/test-emails/{}", id(20)));
     routes.set(report.clone(), 200, json!({}));
     let test = requested(EventType::UserTestEmailRequested);
-    only(&sent(&routes, std::slice::from_ref(&test)).await, "test", &["To: buyer@example.org"]);
+    only(&sent(&routes, &[test.clone(), test.clone()]).await, "test", &["To: buyer@example.org"]);
     let mut running = Running::start(&routes, Arc::new(Rejecting), SentLog::memory(10), false).await;
     running.publish(&test).await;
     running.has_handled_all().await;
-    assert_eq!(routes.asked().iter().filter(|call| **call == report).count(), 2);
+    assert_eq!(routes.asked().iter().filter(|call| **call == report).count(), 3);
 }
 
 #[tokio::test(start_paused = true)]

@@ -2,7 +2,6 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use holdfast_ledger::event::News;
 use holdfast_printing::Code;
 
 use super::*;
@@ -249,100 +248,4 @@ async fn an_organisers_logo_replaces_the_shops() {
         text(&email, "text/html").contains("/api/organisers/1/logo?v=2\" width=\"96\" height=\"48\" alt=\"Forum\"")
     );
     assert!(String::from_utf8_lossy(&parts(&email, "application/pdf")[0].1).contains("the organiser's bytes"));
-}
-
-#[tokio::test(start_paused = true)]
-async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
-    let (later, past) = ("2027-02-12T18:30:00.000Z", "2020-01-01T00:00:00.000Z");
-    for (user, news, send_by, sent_at, sentence) in [
-        (seller(), News::DeliveryAwaited(order()), later, None, Some("You have until Fri 12 Feb 2027, 19:30")),
-        (seller(), News::DeliveryReminder(order()), later, Some(past), None),
-        (seller(), News::DeliveryReaddressed(order()), past, Some(past), Some("if you have sent them before")),
-        (seller(), News::DeliveryReaddressed(order()), past, None, None),
-        (buyer(), News::DeliverySent(order()), later, Some(past), Some("they have sent you")),
-        (buyer(), News::DeliveryMissed(order()), past, None, Some("you get your money back")),
-        (seller(), News::DeliveryMissed(order()), past, None, Some("Do not send them now")),
-        (seller(), News::DeliveryDisputed(order()), later, Some(past), Some("disputes this payment")),
-        (seller(), News::DeliveryDisputeClosed(order()), later, None, Some("has decided the dispute")),
-        (seller(), News::DeliveryPostponed(order()), later, None, Some("new date")),
-        (seller(), News::DeliveryMerged(order()), later, None, Some("two pages for this event")),
-        (seller(), News::DeliveryStopped(order()), later, None, None),
-    ] {
-        let (routes, mut line) = (two_seats(&[]), seat(ticket()));
-        (line["sendBy"], line["sentAt"]) = (json!(send_by), json!(sent_at));
-        routes.change(order_path(), json!({ "tickets": [line] }));
-        let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
-        routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
-        let body = EventBody::User { user, banned: false, erased: false, verified: true, epoch: 0 };
-        let event = Event { more: More::News(news), ..event(EventType::UserNotified, user.0, 4, body) };
-        let texts = sent_for(&routes, &event).await.texts("delivery");
-        assert!(sentence.map_or(texts.is_empty(), |it| texts.len() == 1 && texts[0].contains(it)), "{texts:?}");
-        assert!(user == buyer() || texts.iter().all(|text| !text.contains("buyer@")), "the address may be corrected");
-    }
-}
-
-#[tokio::test(start_paused = true)]
-async fn an_organiser_hears_of_a_dispute_and_is_not_asked_to_send_tickets() {
-    let (closed, part) =
-        (News::DeliveryDisputeClosed(order()), json!({ "version": 0, "channel": "dispute", "amountMinor": 500 }));
-    for (news, money, sentence) in [
-        (News::DeliveryDisputed(order()), json!({}), "your evidence"),
-        (closed, json!({}), "has taken no money back"),
-        (closed, json!({ "chargedBack": true }), "for the buyer"),
-        (closed, json!({ "refunds": [part] }), "for the buyer"),
-    ] {
-        let routes = two_seats(&[]);
-        routes.change(order_path(), money);
-        let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
-        routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
-        let body = EventBody::User { user: seller(), banned: false, erased: false, verified: true, epoch: 0 };
-        let event = Event { more: More::News(news), ..event(EventType::UserNotified, seller().0, 4, body) };
-        let texts = sent_for(&routes, &event).await.texts("delivery");
-        assert!(texts.len() == 1 && texts[0].contains(sentence) && !texts[0].contains(" sent"), "{texts:?}");
-    }
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_seller_who_sends_a_ticket_hears_of_its_money_going_back() {
-    use holdfast_ledger::entities::{RefundAnswer, RefundReason, RefundStatus};
-    let (routes, mut line) = (two_seats(&[]), seat(ticket()));
-    (line["delivery"], line["sendBy"], line["refund"]) =
-        (json!("seller"), json!("2037-02-12T18:30:00.000Z"), json!("in_progress"));
-    let request = json!({ "openTicketIds": [ticket()], "refusedTicketIds": [ticket()] });
-    routes.set(format!("GET /api/tickets/{}", ticket()), 200, line.clone());
-    routes.change(order_path(), json!({ "tickets": [line], "refundRequest": request }));
-    let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
-    routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
-    let news = |news| {
-        let body = EventBody::User { user: seller(), banned: false, erased: false, verified: true, epoch: 0 };
-        Event { more: More::News(news), ..event(EventType::UserNotified, seller().0, 4, body) }
-    };
-    let asked = |answer| Event {
-        more: More::RefundRequest { refunded_minor: 0, asked_ms: TIME_MS, answer },
-        ..order_event(EventType::OrderUpdated, 3, OrderStatus::Complete)
-    };
-    let refunded = |reason| super::refunds::refund(20, reason, RefundStatus::Done, 500);
-    for (event, sentence) in [
-        (asked(None), Some("asks for the money back")),
-        (asked(Some(RefundAnswer::Refused { reason: String::new(), answered_ms: TIME_MS })), Some("the sale stands")),
-        (news(News::DeliveryStopped(order())), Some("This sale is off")),
-        (news(News::DeliveryAwaited(order())), None),
-        (refunded(RefundReason::Operator), Some("has got the money back")),
-        (refunded(RefundReason::Cancellation), Some("The event is cancelled")),
-        (refunded(RefundReason::Amount), Some("A part of this order")),
-    ] {
-        let mut texts = sent_for(&routes, &event).await.texts("");
-        texts.retain(|text| text.contains("seller@example.org"));
-        assert!(sentence.map_or(texts.is_empty(), |it| texts.len() == 1 && texts[0].contains(it)), "{texts:?}");
-    }
-}
-
-#[tokio::test(start_paused = true)]
-async fn the_email_about_a_sale_leads_to_the_payouts() {
-    let routes = two_seats(&[]);
-    let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
-    routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
-    let terms = json!({ "enabled": true, "own": false, "feePercent": "5", "delayDays": 0 });
-    routes.set(format!("GET /api/services/users/{}/terms", seller()), 200, terms);
-    super::transfers::only(&sent_for(&routes, &confirmed()).await, "sale.", &["a fee of 5 %", "/sell/payouts"]);
 }

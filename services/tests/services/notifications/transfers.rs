@@ -117,17 +117,3 @@ async fn a_reseller_is_told_the_refund_that_they_are_owed() {
     only(&emails, "resale-listed", &["$15.00 is refunded", "does not work while the ticket is listed"]);
     only(&emails, "resale-sold", &["We are refunding $12.00"]);
 }
-
-#[tokio::test(start_paused = true)]
-async fn a_reseller_is_told_why_the_shop_has_ended_their_listing() {
-    let (routes, show) = (Routes::with_buyer("Dodgers @ Giants"), id(40));
-    let ended = [resale(EventType::ResaleEnded, 30, ResaleStatus::Ended(OfferEnd::Revoked))];
-    let with_line =
-        |line: Value| routes.change(format!("GET /api/services/orders/{}", order()), json!({ "tickets": [line] }));
-    holds(&routes, buyer());
-    routes.set(format!("GET /api/shows/{show}"), 200, json!({ "resaleAllowed": false }));
-    with_line(json!({ "id": ticket(), "showId": show }));
-    only(&sent(&routes, &ended).await, "resale-", &["no longer allows resale", "your code works again"]);
-    with_line(json!({ "id": ticket(), "showId": show, "admittedAt": "2027-07-26T02:00:00.000Z" }));
-    only(&sent(&routes, &ended).await, "resale-", &["used at the door", "Nothing is refunded"]);
-}
