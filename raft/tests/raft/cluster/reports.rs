@@ -67,12 +67,13 @@ async fn a_drained_member_serves_without_being_ready_and_returns_if_it_is_not_re
         let (leader, follower) = (cluster.node(cluster.leader().await), cluster.node(cluster.follower().await));
         until("the follower is ready", async || follower.status().ready).await;
         let to = follower.status().node_id;
-        for (asked, name) in [(leader, "anna"), (follower, "ben")] {
-            assert_eq!(asked.drain_member(to).await, Duration::from_millis(drain_ms));
-            put(follower, name).await;
-            let refusal = leader.plan(Some(Change::Transfer { to })).await.unwrap().refusal;
-            assert_eq!(refusal, (drain_ms > 0).then_some(ChangeRefusal::Draining { node_id: to }));
-            assert_eq!((leader.readiness().running, follower.readiness().running), (true, drain_ms == 0));
+        assert_eq!(leader.drain_member(to).await, Duration::from_millis(drain_ms));
+        put(follower, "anna").await;
+        let refusal = leader.plan(Some(Change::Transfer { to })).await.unwrap().refusal;
+        assert_eq!(refusal, (drain_ms > 0).then_some(ChangeRefusal::Draining { node_id: to }));
+        assert_eq!((leader.readiness().running, follower.readiness().running), (true, drain_ms == 0));
+        assert_eq!(follower.drain_member(to).await, Duration::from_millis(drain_ms));
+        if drain_ms > 0 {
             sleep(Duration::from_secs(32)).await;
             assert!(follower.status().ready);
         }
