@@ -118,8 +118,9 @@ impl<'a> RestoreWatch<'a> {
             let started = resumed.unwrap_or_else(|| Recovery::new(self.api, self.provider, deployment.lineage));
             let since_s = recovery.insert(started).run(&deployment, since_s).await?;
             self.find_forgotten_payouts(&deployment, since_s).await?;
-            self.gate.record_reconciled(&deployment).await?;
+            // This comes first, because the ledger may record the end although its response is lost.
             self.reconciled_since.send_replace(since_s);
+            self.gate.record_reconciled(&deployment).await?;
         }
         *recovery = None;
         // The deployment comes from a cache, which may be older than the last late money.

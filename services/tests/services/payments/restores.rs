@@ -15,11 +15,12 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::SERVED_MIN;
 use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::key::ServiceKey;
-use holdfast_services::payments::PaymentProgress;
+use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{Authorization, Charge, ChargeStatus, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
+use holdfast_services::payments::{PaymentProgress, Saga};
 use holdfast_testkit::client::{Client, a_ticket_and_a_buyer};
 use holdfast_testkit::clock;
 use serde_json::{Value, json};
@@ -253,4 +254,31 @@ async fn a_guests_address_goes_to_stripe_with_the_charge_and_returns_after_a_res
     assert_eq!(sandbox.known(payment["intentId"].as_str().unwrap()).unwrap().guest_email.unwrap(), "later@example.org");
     assert_eq!(lost.get(&format!("/api/orders/{order}")).await.body["status"], "complete");
     assert_eq!(lost.get("/api/users/me").await.body["email"], "lost@example.org");
+}
+
+/// The routes of a node whose responses to reports about the deployment are lost.
+struct LosesDeployment(InProcess<Router, Body>);
+
+impl Api for LosesDeployment {
+    fn call(&self, request: http::Request<Bytes>) -> BoxFuture<'_, Result<http::Response<Bytes>, Unreachable>> {
+        let is_lost = request.method() == "POST" && request.uri().path() == "/api/services/deployment";
+        self.0.call(request).map(move |got| if is_lost { Err(Unreachable("lost".into())) } else { got }).boxed()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn refunds_since_the_backup_are_read_although_the_end_of_the_reconciliation_got_no_response() {
+    let (world, provider) = (World::new(usual()).await, Arc::new(Scripted { has_events: true, ..Scripted::default() }));
+    let api = Signed::new(Arc::new(LosesDeployment(world.api())), key(Service::Payments), "holdfast", clock::wall());
+    let saga = Saga::new(api.clone(), provider.clone(), Default::default());
+    let watch = AccountWatch { api, provider: provider.clone(), saga: saga.clone(), has_webhooks: true };
+    let (_account, watching) = watch.start();
+    tokio::spawn(watching);
+    tokio::spawn(async move { saga.run(std::future::pending()).await });
+    let (mut buyer, _, payment) = world.paid_with("tok_visa").await;
+    buyer.settled(&payment, "captured").await;
+    provider.bank.give_back(&provider.bank.charges()[0].intent_id, Some(500)).unwrap();
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    tokio::time::sleep(Duration::from_secs(10)).await;
+    assert_eq!(world.payment(&payment).await["refundedMinor"], 500);
 }
