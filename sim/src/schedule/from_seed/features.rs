@@ -56,6 +56,7 @@ const FEATURES: &[(Group, Prepare)] = &[
     (Group::Calm, calm_cards),
     (Group::Alone, waiting_emails),
     (Group::Walks, any_topics),
+    (Group::Walks, rejected_requests),
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -390,6 +391,13 @@ fn failing_refunds(rng: &mut SmallRng, schedule: &mut Schedule) {
     let walk = walk(rng, schedule, &["refunds", "troubled payments", "dashboard and disputes"], 1);
     (walk.trouble_percent, walk.mishap_ms) = (rng.random_range(20..=40), rng.random_range(40..=100));
     // The payments service looks for failed refunds every five seconds.
+    schedule.duration_ms = schedule.duration_ms.max(11_000);
+}
+
+/// The provider rejects half of all captures and refunds. No operator steps in, so the payments service has to retry them.
+fn rejected_requests(rng: &mut SmallRng, schedule: &mut Schedule) {
+    let walk = walk(rng, schedule, &["refunds", "names and answers"], 0);
+    (walk.trouble_percent, walk.mishap_ms) = (50, 0);
     schedule.duration_ms = schedule.duration_ms.max(11_000);
 }
 

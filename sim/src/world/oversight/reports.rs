@@ -126,8 +126,11 @@ impl World {
             // A leader that has stepped down lists that for five minutes.
             let is_well = health.problems.iter().all(|it| it.kind == ProblemKind::SteppedDown && had_faults);
             ensure!(is_well && health.round_trip_ms.keys().eq(&others), "n{number} finds {health:?}");
+            // With frequent ticks and slow disks, an entry is nearly always on its way.
+            let is_level = |lag: &u64| *lag <= u64::from(!self.ticks_rarely());
             let is_right = progress.as_ref().is_ok_and(|it| {
-                (it.leader, &it.live) == (leader, &up) && up.iter().all(|id| it.lag_entries.get(id) == Some(&0))
+                (it.leader, &it.live) == (leader, &up)
+                    && up.iter().all(|id| it.lag_entries.get(id).is_some_and(is_level))
             });
             ensure!(is_right, "n{number} finds {progress:?}");
             let reach = up.iter().filter(|id| all == up && (**id != subject || own == subject));

@@ -36,6 +36,11 @@ impl World {
         Ok(())
     }
 
+    /// Returns whether an idle cluster has long times without an entry.
+    pub(super) fn ticks_rarely(&self) -> bool {
+        self.env.settings.cleanup_interval_ms > 5 * IDLE_MS
+    }
+
     /// Checks that an idle cluster keeps its leader and its connections, and writes only to clean up.
     async fn is_idle(&self) -> Verdict {
         let look = || {
@@ -49,7 +54,7 @@ impl World {
         ensure!(before == after, "the terms and connections of an idle cluster go from {before:?} to {after:?}");
         let (entries, changes) = (entries - entries_before, changes - changes_before);
         // Each tick is written and flushed, so an idle time without writes can be expected only between rare ones.
-        match self.env.settings.cleanup_interval_ms > 5 * IDLE_MS {
+        match self.ticks_rarely() {
             true => ensure!(changes == 0, "an idle cluster makes {entries} entries and {changes} writes to its disks"),
             false => ensure!(entries <= 1 + IDLE_MS / self.env.settings.cleanup_interval_ms, "{entries} idle entries"),
         }
