@@ -440,7 +440,9 @@ impl PaymentProvider for SimProvider {
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
         self.count("void");
         let open = &[ChargeStatus::Created, ChargeStatus::Waiting, ChargeStatus::Authorized, ChargeStatus::Declined];
-        self.advance((key, Duration::ZERO), intent_id, open, ChargeStatus::Voided)
+        // A restore can give a payment another charge. Stripe repeats no response to a request with other parameters
+        // (<https://docs.stripe.com/api/idempotent_requests>), and our client then sends it under a new key.
+        self.advance((&format!("{key}:{intent_id}"), Duration::ZERO), intent_id, open, ChargeStatus::Voided)
     }
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
