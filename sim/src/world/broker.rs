@@ -13,7 +13,7 @@ use std::time::Duration;
 use holdfast_events::broker::{BrokerError, DEAD_STREAM, Message, SharedBroker, Stored, StreamSettings, ledger_stream};
 use holdfast_events::memory::{Faults, Image, Memory};
 use parking_lot::Mutex;
-use tokio::sync::watch;
+use tokio::sync::Notify;
 
 use super::relays::Publishing;
 use crate::random::number;
@@ -31,7 +31,9 @@ pub struct SimBroker {
     broker: Memory,
     trace: Arc<Trace>,
     held: Mutex<BrokerState>,
-    pub(super) publishing: watch::Sender<Publishing>,
+    pub(super) publishing: Mutex<Publishing>,
+    /// A `watch` channel would wake the machines in an order that depends on the earlier runs of the process.
+    pub(super) publishing_changed: Notify,
 }
 
 #[derive(Default)]
@@ -49,7 +51,8 @@ struct BrokerState {
 impl SimBroker {
     pub fn new(seed: u64, trace: Arc<Trace>) -> SimBroker {
         let broker = Memory::new(number(seed, "broker"), MESSAGES_MAX);
-        SimBroker { broker, trace, held: Mutex::default(), publishing: watch::Sender::new(Publishing::usual()) }
+        let publishing = Mutex::new(Publishing::usual());
+        SimBroker { broker, trace, held: Mutex::default(), publishing, publishing_changed: Notify::new() }
     }
 
     /// Returns the broker for publishers and consumers.

@@ -335,7 +335,8 @@ impl Drill {
     }
 
     async fn restart(&self, publishing: Publishing) {
-        self.world.env.broker.publishing.send_replace(publishing);
+        *self.world.env.broker.publishing.lock() = publishing;
+        self.world.env.broker.publishing_changed.notify_waiters();
         sleep(POLL_INTERVAL).await;
     }
 

@@ -76,12 +76,11 @@ impl RelayWitness {
 
 /// Takes care of a machine's events until it dies.
 pub(super) async fn run(env: Arc<Environment>, number: u32, node: Node) {
-    let mut changes = env.broker.publishing.subscribe();
     loop {
-        let publishing = *changes.borrow_and_update();
+        let publishing = *env.broker.publishing.lock();
         tokio::select! {
             biased;
-            _ = changes.changed() => {}
+            () = env.broker.publishing_changed.notified() => {}
             () = publish(&env, number, &node, publishing) => {}
         }
     }
