@@ -127,7 +127,7 @@ pub const CHECKS: &[Check] = &[
     safety("listeners", events::listeners, CLUSTER, |it| !it.events.heard.is_empty()),
     modelled(safety("mails", events::mails, SHOP, |it| !it.events.mails.is_empty())),
     safety("dead letters", |it| it.events.dead_letters.clone(), SHOP, |it| !it.events.mails.is_empty()),
-    safety("mirror", events::mirror, SHOP, |it| !it.events.copy.is_empty()),
+    modelled(safety("mirror", events::mirror, SHOP, |it| !it.events.copy.is_empty())),
     safety("bans", events::bans, SHOP, |it| it.has("user:banned")),
     safety("ledger time", time::ledger_time, CLUSTER, |it| it.has("order:created")),
     safety("pace", time::pace, CLUSTER, |it| it.clock_lag_max_ms.is_some() && it.has("place-order")),

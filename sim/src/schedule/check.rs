@@ -14,6 +14,9 @@ use super::{
 /// The longest time of a message or a sync, in microseconds.
 const TIME_US_MAX: u64 = 60_000_000;
 
+/// In a calm run, the instances of the payments service need this long to divide their work, in milliseconds.
+const CALM_STOP_MS_MIN: u64 = 2_000;
+
 /// Describes the values of a table that are out of their ranges.
 pub(super) fn out_of_range<'a>(
     table: &str,
@@ -49,6 +52,14 @@ impl Schedule {
         expect(
             has_payments || !work.pays() && work.walk.is_none(),
             "cluster.services: payments, unless no buyer pays and there are no walkers".into(),
+        );
+        let payments = self.cluster.payments;
+        expect(has_payments || payments.is_default(), "cluster.payments: it needs the service payments".into());
+        let has_troubles = work.walk.is_some() || work.mishap_ms().is_some();
+        let stops_early = (1..CALM_STOP_MS_MIN).contains(&payments.stop_ms);
+        expect(
+            !payments.is_calm || !has_troubles && !stops_early,
+            format!("cluster.payments.is_calm: no walkers, no mishaps, and no stop_ms below {CALM_STOP_MS_MIN}"),
         );
         let has_table = work.shows.is_some() || work.trading.is_some() || work.box_office.is_some();
         let is_alone = !has_table && work.pressing.is_none();

@@ -41,8 +41,8 @@ impl Walk {
         ];
         let mut problems = super::check::out_of_range("walk", ranges);
         let known: Vec<&str> = TOPICS.iter().map(|topic| topic.name).collect();
-        if self.topics().iter().any(|name| !known.contains(name)) {
-            problems.push(format!("workload.walk.topics: some of {}", known.join(", ")));
+        if let Some(name) = self.topics().into_iter().find(|name| !known.contains(name)) {
+            problems.push(format!("workload.walk.topics: there is no `{name}`, only {}", known.join(", ")));
         }
         problems
     }
