@@ -1,5 +1,6 @@
 use std::collections::BTreeSet;
 
+use holdfast_ledger::version::Versions;
 use holdfast_measure::wait::until;
 use holdfast_raft::membership_plan::{Change, ChangeRefusal};
 use holdfast_raft::node::{JoinRequest, ManageError, Unavailable};
@@ -53,6 +54,35 @@ async fn a_follower_passes_a_join_on_and_the_fourth_stays_a_learner() {
     put(cluster.node(fourth), "anna").await;
     cluster.wait_for_voters(fourth, 3).await;
     assert_eq!(cluster.node(fourth).status().members.len(), 4);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_newcomer_that_does_not_know_the_clusters_version_gets_no_place() {
+    let cluster = Cluster::alone(Environment::simulated(), quick()).await;
+    let versions = Versions { min: Versions::SHIPPED.max + 1, max: Versions::SHIPPED.max + 1 };
+    let admitted = cluster.node(0).admit(JoinRequest { versions, ..request(7) }).await;
+    assert!(matches!(admitted, Err(ManageError::Refused(ChangeRefusal::NewcomerTooOld { .. }))), "{admitted:?}");
+    assert_eq!(cluster.node(0).plan(None).await.unwrap().members.len(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_replacement_takes_the_role_of_the_member_that_leaves() {
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let (leader, voter) = (cluster.leader().await, cluster.follower().await);
+    let (learner, newcomer) = (cluster.join().await, cluster.join().await);
+    let (node, id) = (cluster.node(leader), |at: usize| cluster.node(at).status().node_id);
+    for (node_id, by, members, votes) in [(id(learner), id(newcomer), 4, false), (id(voter), id(newcomer), 3, true)] {
+        let change = Change::Replace { node_id, by };
+        until("it is allowed", async || node.plan(Some(change.clone())).await.is_ok_and(|it| it.refusal.is_none()))
+            .await;
+        let plan = node.plan(Some(change.clone())).await.unwrap();
+        node.change(change.clone(), Some(plan.basis)).await.unwrap();
+        let now = node.plan(None).await.unwrap().before;
+        assert_eq!((&now.members, &now.voters), (&plan.after.members, &plan.after.voters));
+        assert_eq!((now.members.len(), now.voters.len(), now.voters.contains(&by)), (members, 3, votes));
+        assert_eq!(node.change(change.clone(), Some(plan.basis)).await, Err(ChangeRefusal::Outdated.into()));
+        assert_eq!(node.change(change, None).await, Err(ChangeRefusal::NotAMember { node_id }.into()));
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -42,6 +42,36 @@ async fn a_leader_writes_nothing_after_an_outage_until_a_majority_of_clocks_agre
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_leader_without_the_time_says_which_clocks_are_ahead_and_which_behind() {
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    // Whichever node leads, it sees another clock on each side in some round.
+    for hours in [[1, 2, 3], [6, 5, 4]] {
+        for at in 0..3 {
+            cluster.stop(at).await;
+        }
+        cluster.ahead_ms = hours.iter().map(|hours| hours * 3_600_000).collect();
+        for at in 0..3 {
+            cluster.restart(at).await;
+        }
+        tokio::time::sleep(Duration::from_secs(5)).await;
+        let leader = cluster.leader().await;
+        let problems = cluster.node(leader).problems();
+        let message = &problems.iter().find(|problem| problem.kind == ProblemKind::ClockOff).unwrap().message;
+        let ahead = hours.iter().filter(|other| **other > hours[leader]).count();
+        let sides = [" s ahead", " s behind"].map(|side| message.matches(side).count());
+        assert_eq!(sides, [ahead, 2 - ahead], "{message}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_proposal_without_commands_needs_no_quorum() {
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    cluster.stop(1).await;
+    cluster.stop(2).await;
+    assert_eq!(cluster.node(0).propose_many(Vec::new()).await, Ok(Vec::new()));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_rolled_back_leader_accepts_no_forwarded_write_and_the_advice_is_listed_once() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let unaware = cluster.follower().await;
