@@ -238,6 +238,19 @@ async fn each_restore_replays_exactly_the_unfinished_events_from_before_it() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_outbox_that_rejects_the_replay_is_read_again_every_five_seconds() {
+    let routes = recording(json!({ "lineage": 1, "consumers": [["Emails", { "done": [[1, 1]], "emails": [] }]] }));
+    routes.set("GET /api/events", 410, json!({ "errors": [] }));
+    let (post, _running) = started(&routes).await;
+    sleep(REPORTS).await;
+    let pages = routes.asked().iter().filter(|call| *call == "GET /api/events").count();
+    assert!((2..=4 * CONSUMERS.len()).contains(&pages), "{pages}");
+    routes.set("GET /api/events", 200, json!({ "events": [wire::structured(&numbered(2), "c1")] }));
+    sleep(REPORTS).await;
+    assert_eq!(post.names(), [format!("expired.{}.2", order())]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_restored_ledger_sends_the_emails_that_waited_once_and_no_others() {
     let world = World::new(usual()).await;
     let key = || ServiceKey::from_seed(Service::Notifications, &[1; 32]);

@@ -1,6 +1,7 @@
 //! Refunds of a part of a charge: each is paid once, whatever else happens to the charge.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use holdfast_events::wire::refunds::RefundReason;
 use holdfast_events::wire::types::DisputeStatus;
@@ -11,7 +12,7 @@ use holdfast_ledger::money::Currency;
 use holdfast_services::client::RequestError;
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::account::AccountWatch;
-use holdfast_services::payments::provider::{Dispute, NewRefund, PaymentProvider, ProviderError, RefundTag};
+use holdfast_services::payments::provider::{Dispute, NewRefund, PaymentProvider, ProviderError, Refund, RefundTag};
 use holdfast_services::payments::reconcile::{Kind, reconcile};
 use holdfast_services::payments::sandbox::Sandbox;
 use serde_json::{Value, json};
@@ -66,6 +67,15 @@ impl Paid {
             RefundTag { id, attempt, reason: RefundReason::Amount, amounts: vec![Some(amount_minor)], show: None };
         let refund = NewRefund { tag, amount_minor, currency: Currency::USD };
         self.bank.refund_part(&format!("{id}-{attempt}"), &self.intent, &refund).await.unwrap();
+    }
+
+    /// Has the charge read, as after a webhook, and returns whether the service has written to the ledger.
+    async fn writes_after_webhook(&self) -> bool {
+        let ((api, link), saga) = (self.world.linked(), self.world.saga(self.bank.clone()));
+        let (account, watching) = AccountWatch { api, provider: self.bank.clone(), saga, has_webhooks: true }.start();
+        assert!(account.enqueue(self.intent.clone()));
+        tokio::time::timeout(Duration::from_millis(500), watching).await.expect_err("it watches until it is dropped");
+        link.take_count(&format!("{}/", self.payment)) > 0
     }
 
     /// Has the charge read, as after a webhook, until the ledger has this refunded amount.
@@ -152,6 +162,31 @@ async fn a_pending_refund_is_not_paid_again_after_its_key_has_expired() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_refund_is_recorded_from_its_response_although_the_providers_list_lags() {
+    let failed = Refund::Failed("expired_or_canceled_card".into());
+    for (response, status, refunded_minor) in [(Refund::Arrived, "done", 500), (failed, "failed", 0)] {
+        let paid = Paid::new().await;
+        paid.refund("5").await;
+        let lagging = Arc::new(Scripted { bank: paid.bank.clone(), ..Scripted::default() });
+        Scripted::refunds(&lagging, Ok(response));
+        assert_eq!(paid.work(lagging.clone()).await, PaymentProgress::Done);
+        assert_eq!((paid.recorded().await, lagging.refund_keys().len()), (json!([[[status, 500]], refunded_minor]), 1));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_pending_refund_is_neither_repeated_nor_failed_while_the_provider_does_not_list_it() {
+    let paid = Paid::new().await;
+    paid.refund("5").await;
+    for (hides_refunds, requests) in [(false, 1), (false, 0), (true, 0)] {
+        let lagging = Arc::new(Scripted { bank: paid.bank.clone(), hides_refunds, ..Scripted::default() });
+        Scripted::refunds(&lagging, Ok(Refund::Pending));
+        assert_ne!(paid.work(lagging.clone()).await, PaymentProgress::Done);
+        assert_eq!((&paid.recorded().await[0], lagging.refund_keys().len()), (&json!([["pending", 500]]), requests));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_key_that_repeats_an_earlier_refund_is_replaced() {
     let paid = Paid::new().await;
     paid.refund("5").await;
@@ -193,6 +228,22 @@ async fn a_refund_that_was_pending_during_a_lost_dispute_counts_once_that_is_won
     paid.bank.dispute(&paid.intent, Dispute { status: DisputeStatus::Won, amount_minor: 2_000 }).unwrap();
     paid.watch_until(300).await;
     assert_eq!(paid.recorded().await, json!([[["failed", 1_700]], 300]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_change_of_a_charge_is_written_once_however_many_webhooks_come() {
+    use DisputeStatus::{Lost, Opened, Won};
+    for statuses in [&[Won][..], &[Opened, Won], &[Opened, Lost], &[Lost, Won]] {
+        let paid = Paid::new().await;
+        let writes = async || [paid.writes_after_webhook().await, paid.writes_after_webhook().await];
+        assert!(!paid.writes_after_webhook().await);
+        paid.bank.give_back(&paid.intent, Some(300)).unwrap();
+        assert_eq!(writes().await, [true, false]);
+        for &status in statuses {
+            paid.bank.dispute(&paid.intent, Dispute { status, amount_minor: 1_700 }).unwrap();
+            assert_eq!(writes().await, [true, false], "{status:?} of {statuses:?}");
+        }
+    }
 }
 
 #[tokio::test(start_paused = true)]

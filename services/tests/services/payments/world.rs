@@ -95,12 +95,17 @@ impl World {
 
     /// Starts a payments service with these settings, on a link of its own.
     pub fn start_with(&self, provider: Arc<dyn PaymentProvider>, settings: payments::Settings) -> (Saga, Arc<Link>) {
-        let link = Arc::new(Link { api: self.api(), is_down: AtomicBool::new(false), requests: Mutex::default() });
-        let saga =
-            Saga::new(Signed::new(link.clone(), key(Service::Payments), "holdfast", clock::wall()), provider, settings);
+        let (api, link) = self.linked();
+        let saga = Saga::new(api, provider, settings);
         let running = saga.clone();
         tokio::spawn(async move { running.run(std::future::pending()).await });
         (saga, link)
+    }
+
+    /// Returns a client of the payments service, on a link of its own.
+    pub fn linked(&self) -> (Signed, Arc<Link>) {
+        let link = Arc::new(Link { api: self.api(), is_down: AtomicBool::new(false), requests: Mutex::default() });
+        (Signed::new(link.clone(), key(Service::Payments), "holdfast", clock::wall()), link)
     }
 
     /// Returns a payments service that is not started.
