@@ -15,7 +15,7 @@ use holdfast_events::memory::{Faults, Image, Memory};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::relays::Publishing;
+use super::relay_state::Publishing;
 use crate::random::number;
 use crate::trace::Trace;
 

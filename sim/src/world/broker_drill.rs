@@ -26,7 +26,8 @@ use tokio::time::sleep;
 
 use super::archive::peek;
 use super::clocks::elapsed;
-use super::relays::{OWNER_INTERVAL, Publishing, RelayWitness};
+use super::relay_state::{Publishing, RelayWitness};
+use super::relays::OWNER_INTERVAL;
 use super::{POLL_INTERVAL, World, outside};
 use crate::finding::{Class, Finding};
 use crate::random::stream;

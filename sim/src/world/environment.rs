@@ -31,7 +31,7 @@ use super::listeners::{HeardEvents, RecordedEmail, TicketCopy};
 use super::members::{Members, http_addr, ip};
 use super::network::NetworkFaults;
 use super::observer::{Observed, Stop};
-use super::relays::RelayWitness;
+use super::relay_state::RelayWitness;
 use super::triggers::Triggers;
 use crate::checks::lineages::EndedLineages;
 use crate::random::number as stream_number;

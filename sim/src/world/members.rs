@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
+use madsim::runtime::{Handle, NodeHandle};
 use parking_lot::Mutex;
 
 const HTTP_PORT: u16 = 3000;
@@ -58,6 +59,11 @@ impl Members {
         let next = numbers.range(than + 1..).next().or_else(|| numbers.first());
         *next.expect("a cluster has a machine")
     }
+}
+
+/// Returns the operator's machine. It never fails, so it also carries requests that outlive their callers.
+pub(super) fn outside() -> NodeHandle {
+    Handle::current().get_node("operator").expect("every world has an operator")
 }
 
 #[cfg(test)]

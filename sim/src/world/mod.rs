@@ -39,12 +39,14 @@ mod old_data;
 mod operator;
 mod oversight;
 mod payments_service;
+mod plans;
 mod points;
 mod preference;
 mod probe;
 mod read_times;
 mod records;
-pub mod relays;
+pub mod relay_state;
+mod relays;
 mod replay;
 pub mod request_log;
 mod restore;
@@ -55,6 +57,7 @@ pub mod services;
 mod steps;
 mod successors;
 pub mod triggers;
+mod verdict;
 mod watch;
 pub mod witness;
 
@@ -74,7 +77,7 @@ use tokio::time::sleep;
 use consensus::Consensus;
 use environment::Environment;
 use health::leader_of;
-use members::ip;
+use members::{ip, outside};
 use points::Armed;
 pub use points::Reached;
 use records::MachineRecords;
@@ -95,11 +98,6 @@ const SERVICES_FROM: u32 = 10_000;
 /// The operator's machine.
 const OPERATOR: u32 = 9_999;
 const OPERATOR_IP: std::net::Ipv4Addr = std::net::Ipv4Addr::new(10, 0, 9, 9);
-
-/// Returns the operator's machine. It never fails, so it also carries requests that outlive their callers.
-fn outside() -> NodeHandle {
-    Handle::current().get_node("operator").expect("every world has an operator")
-}
 
 /// The rule in front of one machine that keeps it from opening connections.
 struct Firewall {

@@ -15,7 +15,7 @@ use tokio::time::sleep;
 
 use super::clocks::{EPOCH_MS, elapsed};
 use super::members::http_addr;
-use super::oversight::check_change;
+use super::plans::check_change;
 use super::rpc::{Manage, RaiseVersion};
 use super::{World, outside};
 

@@ -1,8 +1,8 @@
 //! Each machine's relay, with a witness between it and both the outbox and the broker.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures_util::FutureExt;
@@ -13,66 +13,18 @@ use holdfast_events::broker::{
 };
 use holdfast_raft::node::{Node, Unavailable};
 use holdfast_relay::outbox::{NodeOutbox, Outbox, OutboxStats, Rows};
-use holdfast_relay::publisher::{self, Relay, Settings, Status, StatusWatch};
-use parking_lot::Mutex;
+use holdfast_relay::publisher::{self, Relay};
 use tokio::time::{Instant, sleep_until};
 
-use super::World;
 use super::archive::peek;
 use super::broker::SimBroker;
 use super::clocks::elapsed;
 use super::environment::Environment;
-use crate::checks::relay::{Applied, Conduct, contradiction};
+use super::relay_state::{Publishing, RelayWitness};
+use crate::checks::relay::Applied;
 
 /// The interval at which a leader claims the outbox for its broker, or acknowledges it without one.
 pub(super) const OWNER_INTERVAL: Duration = Duration::from_millis(100);
-
-/// What the machines do with their events. Only a [drill](super::broker_drill) changes it.
-#[derive(Clone, Copy)]
-pub(super) enum Publishing {
-    /// `claims`: the ledger learns that the cluster has a broker.
-    Relay {
-        settings: Settings,
-        claims: bool,
-    },
-    WithoutBroker,
-}
-
-impl Publishing {
-    /// Returns a relay with short timeouts, so that a short run sees it fail and start again often.
-    pub(super) fn usual() -> Publishing {
-        let settings = Settings {
-            window_max: 32,
-            ack_timeout: Duration::from_secs(1),
-            mirror_events: 128,
-            mirror_interval: Duration::from_secs(1),
-            backoff_max: Duration::from_secs(1),
-            stopped_backoff: Duration::from_secs(2),
-            ..Settings::default()
-        };
-        Publishing::Relay { settings, claims: false }
-    }
-}
-
-/// What is known of one relay.
-#[derive(Default)]
-pub struct RelayWitness {
-    watch: OnceLock<StatusWatch>,
-    conduct: Mutex<Conduct>,
-    /// How often it has asked for a stream's state, and for more replicas.
-    pub(super) polls: AtomicU32,
-    pub(super) spreads: AtomicU32,
-}
-
-impl RelayWitness {
-    pub(super) fn watch(&self) -> &StatusWatch {
-        self.watch.get().expect("a relay is watched before it runs")
-    }
-
-    pub fn status(&self) -> Status {
-        self.watch().status()
-    }
-}
 
 /// Takes care of a machine's events until it dies.
 pub(super) async fn run(env: Arc<Environment>, number: u32, node: Node) {
@@ -104,20 +56,6 @@ async fn publish(env: &Environment, number: u32, node: &Node, publishing: Publis
         }
     };
     futures_util::future::join(relay.run(), claim).await;
-}
-
-impl World {
-    /// Judges the status of each relay, and its steps since the last call.
-    pub(super) fn check_relays(&self) {
-        for (number, witness) in self.env.relays.lock().iter() {
-            let mut conduct = witness.conduct.lock();
-            if self.active_faults.lock().paused.contains_key(number) {
-                conduct.halts();
-            }
-            let violation = conduct.violations.drain(..).next().or_else(|| contradiction(&witness.status()));
-            self.env.observed.lock().judge("relay", violation.map(|text| format!("the relay of n{number} {text}")));
-        }
-    }
 }
 
 struct WitnessedOutbox {

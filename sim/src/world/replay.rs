@@ -16,8 +16,8 @@ use rand::rngs::SmallRng;
 use super::World;
 use super::backup::Backup;
 use super::backup_store::ClusterStore;
-use super::oversight::{Verdict, ensure};
 use super::restore::unpack;
+use super::verdict::{Verdict, ensure};
 
 impl World {
     /// Destroys all machines, and restores the cluster from its newest backup and its archive.

@@ -24,7 +24,6 @@ use rand::rngs::SmallRng;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use super::POLL_INTERVAL;
 use super::environment::{Environment, key_seed};
 use super::service_client::ServiceClient;
 use crate::checks::evidence::{CopiedTicket, HeardEvent};
@@ -32,6 +31,8 @@ use crate::clients::wire::minor;
 use crate::random::stream;
 use crate::schedule::{COPIES, Program};
 
+/// The interval at which a service looks whether it may start.
+const START_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Messages without an acknowledgement within this time are delivered again, perhaps to another copy.
 const ACK_WAIT: Duration = Duration::from_secs(3);
 const RETRY_MIN: Duration = Duration::from_millis(100);
@@ -90,7 +91,7 @@ pub async fn run(env: Arc<Environment>, program: Program, copy: u32) {
     }
     // A call before the cluster has formed would wait for its timeout, which is much of a short run.
     while !env.is_set_up.load(Ordering::Relaxed) {
-        sleep(POLL_INTERVAL).await;
+        sleep(START_POLL_INTERVAL).await;
     }
     env.trace.note(format_args!("{} {copy} starts", program.name()));
     match program {

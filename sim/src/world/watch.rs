@@ -13,6 +13,7 @@ use super::clocks::{EPOCH_MS, elapsed, skipped_ms};
 use super::health::leader_of;
 use super::observer::{FAR_AHEAD_MS, Stop};
 use super::{LastPoll, POLL_INTERVAL, World};
+use crate::checks::relay::contradiction;
 use crate::finding::{Class, Finding};
 
 /// CPU time limit of a run, in seconds, beyond one for each second of virtual time. A run that exceeds it is
@@ -162,5 +163,17 @@ impl World {
                 world.start(number);
             }
         });
+    }
+
+    /// Judges the status of each relay, and its steps since the last call.
+    fn check_relays(&self) {
+        for (number, witness) in self.env.relays.lock().iter() {
+            let mut conduct = witness.conduct.lock();
+            if self.active_faults.lock().paused.contains_key(number) {
+                conduct.halts();
+            }
+            let violation = conduct.violations.drain(..).next().or_else(|| contradiction(&witness.status()));
+            self.env.observed.lock().judge("relay", violation.map(|text| format!("the relay of n{number} {text}")));
+        }
     }
 }

@@ -22,7 +22,7 @@ use holdfast_raft::witness::RequestNumber;
 use parking_lot::{Mutex, MutexGuard};
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::oversight::{Verdict, ensure};
+use super::verdict::{Verdict, ensure};
 use crate::checks::inside::evidence::{Committed, InsideEvidence, NewOrder, ProposalStep, WaitingList, kind_of};
 use crate::reach::{Area, Reach};
 

@@ -4,7 +4,6 @@
 //! have left. They begin when the other checks have their evidence.
 
 mod directories;
-mod plans;
 mod reports;
 mod rest;
 mod shrinking;
@@ -19,10 +18,10 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::{sleep, timeout};
 
-pub(super) use self::plans::check_change;
-use super::World;
 use super::clocks::elapsed;
 use super::operator::{OPERATORS_HOLD, RETRY_INTERVAL};
+use super::verdict::{Verdict, ensure};
+use super::{World, plans};
 use crate::random::stream;
 use crate::schedule::{FaultKind, ScheduledFault, Target};
 
@@ -32,20 +31,6 @@ const RESPONSE_MAX: Duration = Duration::from_secs(10);
 const SETTLING_MAX: Duration = Duration::from_secs(20);
 /// The duration of a fault in a drill, in milliseconds.
 const DISTURBANCE_MS: u64 = 1_500;
-
-/// The result of a check: what is wrong, if anything is.
-pub(super) type Verdict = Result<(), String>;
-
-/// Returns from a check with this text unless the condition holds.
-macro_rules! ensure {
-    ($holds:expr, $($text:tt)+) => {{
-        let holds: bool = $holds;
-        if !holds {
-            return Err(format!($($text)+));
-        }
-    }};
-}
-pub(super) use ensure;
 
 impl World {
     /// Runs `question` on a machine's node, as a request to its operators' port does.

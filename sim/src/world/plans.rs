@@ -7,7 +7,7 @@ use holdfast_raft::types::{Intent, NodeId, StoredMembership};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
-use super::{Verdict, ensure};
+use super::verdict::{Verdict, ensure};
 
 type Ids = BTreeSet<NodeId>;
 
@@ -104,7 +104,7 @@ pub(super) fn check_plan(plan: &Plan) -> Verdict {
 }
 
 /// Checks an acknowledged change. `committed` has the membership at the time of its request, and all later ones.
-pub(in crate::world) fn check_change(change: &Change, committed: &[StoredMembership]) -> Verdict {
+pub(super) fn check_change(change: &Change, committed: &[StoredMembership]) -> Verdict {
     let is_done = |pair: &[StoredMembership]| {
         let (before, after) = (pair[0].membership().get_joint_config(), pair[1].membership());
         let [voters] = &after.get_joint_config()[..] else { return false };
