@@ -219,6 +219,7 @@ async fn work(
         ));
     }
     let reconciling = madsim::task::spawn(world.clone().reconcile_during_work(schedule.clone()));
+    let mut reconciling = DropGuard::new(reconciling, |task| task.abort());
     let faults = schedule.faults.iter().cloned();
     watching.extend(faults.map(|fault| madsim::task::spawn(world.clone().carry_out(fault, began))));
     let end = began + Duration::from_millis(schedule.duration_ms) + Duration::from_millis(1);
@@ -249,7 +250,7 @@ async fn work(
     let mut evidence = Arc::unwrap_or_clone(evidence);
     // This comes last, because it ends the payments service.
     if evidence.events.at_rest && world.env.services.contains(&Program::Payments) {
-        let during_work = reconciling.await.expect("a panic ends the run");
+        let during_work = (&mut *reconciling).await.expect("a panic ends the run");
         evidence.payments.audit = world.audit().await.map(|at_rest| [during_work, at_rest].concat());
     }
     let survey = linearizability::survey(&evidence);

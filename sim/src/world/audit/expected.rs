@@ -154,7 +154,7 @@ mod tests {
     #[test]
     fn a_report_that_overlooks_a_charge_without_a_payment_is_found() {
         let deployment = json!({"provider": "sandbox", "paymentsPerSecond": 0, "paymentsElsewhere": false, "lineage": 0,
-            "clusterVersion": 12, "shopNames": ["shop"], "hasPayoutWork": false, "hasPayouts": false,
+            "clusterVersion": 12, "paymentKeys": ["shop"], "hasPayoutWork": false, "hasPayouts": false,
             "hasLostCharges": false, "paymentMethods": []});
         let deployment: Deployment = serde_json::from_value(deployment).unwrap();
         let payouts = Work {
