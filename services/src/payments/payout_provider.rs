@@ -1,5 +1,7 @@
 //! A provider as payouts need it: it has an account for each seller, and transfers the shop's money to them.
 
+use std::time::Duration;
+
 use futures_util::future::BoxFuture;
 use holdfast_events::wire::payments::payouts::OpenRequest;
 use holdfast_ledger::command::ReportedTransfer;
@@ -129,6 +131,11 @@ pub trait PayoutProvider: Send + Sync {
         account: &'a str,
         return_url: &'a str,
     ) -> BoxFuture<'a, Result<String, ProviderError>>;
+
+    /// Returns how long after its request a transfer may still be made.
+    fn delay_max(&self) -> Duration {
+        Duration::ZERO
+    }
 
     /// Returns the transfer's id. Only [`ProviderError::Refused`] means that the key will never have one.
     fn transfer<'a>(

@@ -137,9 +137,16 @@ fn undelivered(state: &State<StateStore>, world: &World) -> Result<Option<String
 
 /// Describes what sellers wait for.
 fn payout_work(state: &State<StateStore>) -> Result<Option<&'static str>, StoreError> {
-    let (control, requested) = (state.payout_control()?, query::balances(state, BalanceFilter::Requested, None, 1)?);
+    let control = state.payout_control()?;
+    let requested = query::balances(state, BalanceFilter::Requested, None, PAGE_ROWS_MAX)?.rows;
+    let mut has_void = false;
+    for row in &requested {
+        let is_restored = row.balance.request.as_ref().is_some_and(|it| it.id.0.lineage() != state.meta().lineage);
+        has_void |= is_restored || query::is_request_stale(state, row)?;
+    }
     let work = [
-        (control.may_transfer() && !requested.rows.is_empty(), "a seller waits for a requested transfer"),
+        (control.may_transfer() && !requested.is_empty(), "a seller waits for a requested transfer"),
+        (has_void, "a void request for a transfer is open"),
         (!query::payout_account_tasks(state, 1)?.is_empty(), "a seller waits for their account"),
         (query::has_payouts(state) && control.compare_since_ms().is_some(), "the restored payouts are not compared"),
     ];

@@ -50,10 +50,10 @@ impl Payouts<'_> {
     }
 
     async fn make_transfers(&self) -> Infallible {
-        let (mut retries, mut failure) = (transfers::Retries::new(), None);
+        let (mut waits, mut failure) = (transfers::Waits::default(), None);
         loop {
             let (round, begun) = (self.next_round().await, Instant::now());
-            back_off(transfers::run(&round, &mut retries, self.backoff_max).await, &mut failure).await;
+            back_off(transfers::run(&round, &mut waits, self.backoff_max).await, &mut failure).await;
             // A long list is read less often.
             sleep(begun.elapsed().min(30 * BACKOFF)).await;
         }

@@ -5,6 +5,8 @@
 //!   try, or what was sent in the provider's dashboard.
 //! - A request that is no longer due after that comparison is closed, and not sent.
 //! - A request from before a restore is never sent. The lost history may have closed it, and paid under another id.
+//! - The provider may carry out a request whose sender has given up or died. So only a comparison after the provider's
+//!   longest delay closes a request or ends a restore.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -30,11 +32,20 @@ const BALANCE_TOO_LOW: &str = "balance_insufficient";
 /// The wait before the first retry. It doubles with each further one.
 const BACKOFF_MIN: Duration = Duration::from_secs(2);
 
-/// The requests that are still open after an attempt, each with its backoff and the end of that.
-pub(super) type Retries = BTreeMap<PayoutId, (Duration, Instant)>;
+/// What an instance waits for.
+#[derive(Default)]
+pub(super) struct Waits {
+    /// The requests that are still open after an attempt, each with its backoff and the end of that.
+    retries: BTreeMap<PayoutId, (Duration, Instant)>,
+    /// The void requests, each with the time by which it has arrived at the provider, if it was ever sent.
+    void: BTreeMap<PayoutId, Instant>,
+    /// The same for the requests of the history that each lineage has lost.
+    restores: BTreeMap<u16, Instant>,
+}
 
-/// Attempts every open request that does not back off.
-pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: Duration) -> Result<(), StepError> {
+/// Attempts every open request that does not wait.
+pub(super) async fn run(round: &Round<'_>, waits: &mut Waits, backoff_max: Duration) -> Result<(), StepError> {
+    let Waits { retries, void, restores } = waits;
     let (mut after, mut open) = (None::<String>, BTreeSet::new());
     loop {
         let work = round.read(after.as_deref()).await?;
@@ -42,13 +53,23 @@ pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: D
         if work.provider != round.kind {
             return Ok(());
         }
+        let now = Instant::now();
+        let arrival = now + round.provider.delay_max();
         if work.compare_since.is_some() {
-            return compare_restored(round, &work).await;
+            // The ledger asks for a second comparison when the pause ends.
+            let has_arrived = now >= *restores.entry(work.lineage).or_insert(arrival);
+            return if work.paused || has_arrived { compare_restored(round, &work).await } else { Ok(()) };
         }
         open.extend(work.transfers.iter().map(|request| request.payout));
-        let is_due = |it: &&OpenRequest| retries.get(&it.payout).is_none_or(|(_, end)| Instant::now() >= *end);
-        let may_end = |it: &&OpenRequest| work.may_transfer || is_void(&work, it);
-        let due: Vec<&OpenRequest> = work.transfers.iter().filter(is_due).filter(may_end).collect();
+        let may_end = |it: &&OpenRequest| {
+            if is_void(&work, it) {
+                return now >= *void.entry(it.payout).or_insert(arrival);
+            }
+            void.remove(&it.payout);
+            work.may_transfer
+        };
+        let is_due = |it: &&OpenRequest| retries.get(&it.payout).is_none_or(|(_, end)| now >= *end);
+        let due: Vec<&OpenRequest> = work.transfers.iter().filter(may_end).filter(is_due).collect();
         let attempts: Vec<_> = due.iter().map(|request| attempt(round, &work, request)).collect();
         for (result, request) in join_all(attempts).await.into_iter().zip(due) {
             let (payout, Err(error)) = (request.payout, result) else { continue };
@@ -59,6 +80,7 @@ pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: D
         after = work.next;
         if after.is_none() {
             retries.retain(|payout, _| open.contains(payout));
+            void.retain(|payout, _| open.contains(payout));
             return Ok(());
         }
     }
@@ -71,7 +93,7 @@ fn is_void(work: &Work, request: &OpenRequest) -> bool {
 
 async fn attempt(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Result<(), StepError> {
     let new = NewTransfer::from(request);
-    match settle(round, request).await {
+    match settle(round, request, is_void(work, request)).await {
         Ok(Some(report)) => Ok(round.report(work, report).await?),
         Ok(None) => Ok(()),
         Err(CompareError::Provider(error)) if request.failure != Some(reason(&error)) => {
@@ -84,7 +106,11 @@ async fn attempt(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Resul
 
 /// Returns the report that closes a request, or `None` if it is closed or has to wait. After an error, nobody knows
 /// whether it has a transfer.
-async fn settle(round: &Round<'_>, request: &OpenRequest) -> Result<Option<PayoutReport>, CompareError> {
+async fn settle(
+    round: &Round<'_>,
+    request: &OpenRequest,
+    was_void: bool,
+) -> Result<Option<PayoutReport>, CompareError> {
     let new = NewTransfer::from(request);
     if !at_work(Bug::PayoutRetryPaysAgain) && compare(round, Purpose::Attempt(&new)).await?.has_request {
         return Ok(None);
@@ -92,11 +118,11 @@ async fn settle(round: &Round<'_>, request: &OpenRequest) -> Result<Option<Payou
     // The comparison takes time, and may have changed what is due.
     let work = &round.read_of(new.seller).await?;
     let Some(request) = work.transfers.iter().find(|open| open.payout == new.payout) else { return Ok(None) };
-    if is_void(work, request) {
-        return Ok(Some(no_transfer(&new, None, true)));
-    }
-    if !work.may_transfer {
-        return Ok(None);
+    match (was_void, is_void(work, request)) {
+        (true, true) => return Ok(Some(no_transfer(&new, None, true))),
+        (false, false) if work.may_transfer => {}
+        // The next round begins or ends the wait of a void request.
+        _ => return Ok(None),
     }
     let key = format!("payout:{}:{}", new.account, new.payout);
     match round.provider.transfer(&key, round.ledger_name(), &new).await {

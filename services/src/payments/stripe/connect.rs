@@ -1,6 +1,7 @@
 //! Stripe Connect, with separate charges and transfers: <https://docs.stripe.com/connect/separate-charges-and-transfers>
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use holdfast_ledger::card_amounts;
@@ -112,6 +113,11 @@ impl Stripe {
 }
 
 impl PayoutProvider for Stripe {
+    /// Stripe documents no bound. Nobody has to wait in test mode, which moves no money.
+    fn delay_max(&self) -> Duration {
+        if self.is_live() { 2 * super::REQUEST_TIMEOUT } else { Duration::ZERO }
+    }
+
     fn create_account<'a>(
         &'a self,
         key: &'a str,

@@ -58,6 +58,18 @@ impl Shop {
         listed.transfers.iter().map(|transfer| transfer.request().unwrap()).collect()
     }
 
+    /// Runs a service, while an earlier request for `late` takes nearly the longest time to arrive at the provider.
+    async fn serve_while_arriving(&self, late: &NewTransfer) {
+        let (kind, transfer_delay) = (ProviderKind::StripeTest, Duration::from_secs(10));
+        let provider = Scripted { bank: self.bank.clone(), kind, transfer_delay, ..Scripted::default() };
+        let arriving = async {
+            tokio::time::sleep(Duration::from_secs(9)).await;
+            self.payouts().transfer("late", &self.world.shop_name(), late).await.unwrap();
+            tokio::time::sleep(transfer_delay * 2).await;
+        };
+        self.world.saga(Arc::new(provider)).run(arriving).await;
+    }
+
     /// Sends the seller money in the provider's dashboard. Returns that transfer and its id.
     async fn send_outside(&self, request: &NewTransfer, amount_minor: u64) -> (NewTransfer, String) {
         let outside = NewTransfer { payout: PayoutId(lost_id()), amount_minor, ..request.clone() };
@@ -121,6 +133,25 @@ async fn a_lost_transfer_is_recorded_although_no_request_is_open() {
     shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     shop.serve(ProviderKind::StripeTest).await;
     assert_eq!(shop.balance().await["paidOut"], 25);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_transfer_that_arrives_after_the_pause_of_a_restore_is_recorded() {
+    let (mut shop, request) = Shop::with_request().await;
+    shop.serve(ProviderKind::StripeTest).await;
+    shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    shop.serve(ProviderKind::StripeTest).await;
+    shop.set_policy(json!({ "paused": false })).await;
+    shop.serve_while_arriving(&NewTransfer { payout: PayoutId(lost_id()), amount_minor: 500, ..request }).await;
+    assert_eq!(shop.balance().await["paidOut"], 25);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_transfer_that_arrives_after_its_request_became_void_is_recorded() {
+    let (mut shop, request) = Shop::with_request().await;
+    shop.adjust(&request, -5).await;
+    shop.serve_while_arriving(&request).await;
+    assert_eq!(shop.balance().await["paidOut"], 20);
 }
 
 #[tokio::test(start_paused = true)]

@@ -131,6 +131,8 @@ pub struct Scripted {
     pub transfer_error: Option<ProviderError>,
     /// Whether the shop can have no balance in the currency of its sellers.
     pub lacks_currency: bool,
+    /// How long after its request a transfer may still be made.
+    pub transfer_delay: Duration,
     pub script: Script,
 }
 
@@ -331,6 +333,10 @@ impl PaymentProvider for Scripted {
 }
 
 impl PayoutProvider for Scripted {
+    fn delay_max(&self) -> Duration {
+        self.transfer_delay
+    }
+
     fn create_account<'a>(
         &'a self,
         key: &'a str,

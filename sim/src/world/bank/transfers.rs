@@ -41,6 +41,10 @@ impl PayoutProvider for SimProvider {
         Box::pin(async move { self.take_time_up_to(STEP_MS_MAX).await.map(|()| return_url.into()) })
     }
 
+    fn delay_max(&self) -> Duration {
+        Duration::from_millis(SLOW_STEP_MS_MAX)
+    }
+
     fn transfer<'a>(
         &'a self,
         key: &'a str,
