@@ -21,7 +21,7 @@ use crate::version::Feature;
 
 /// The number of moved tickets and gates at which a batch ends.
 const MOVED_MAX: usize = 32;
-/// The most tickets that are checked before one moves. Orders over several listings can form a longer chain.
+/// The most tickets that are checked before one moves. A longer chain of locks and listings stays whole.
 const BOUND_MAX: usize = 64;
 
 pub(crate) enum Destination {
@@ -153,7 +153,8 @@ impl<S: Write> Entry<'_, S> {
                 batch.staying.extend([id, next]);
             }
         }
-        Ok(batch.staying.contains(&id))
+        // An unchecked ticket may be of the same order, and may have to stay.
+        Ok(batch.staying.contains(&id) || !bound.is_empty())
     }
 
     /// Returns the ticket if it has moved.
