@@ -18,7 +18,7 @@ impl<S: Read> Scan<'_, S> {
         let mut locks = 0;
         for key in self.state.keys(Table::LocksByUser, id.as_bytes(), usize::MAX)? {
             let order = OrderId(self.id(Table::LocksByUser, &key, ID_BYTES)?);
-            locks += self.state.row_required::<Order>(Table::Orders, order.as_bytes())?.lines.len() as u64;
+            locks += u64::from(self.state.row_required::<Order>(Table::Orders, order.as_bytes())?.counted_tickets());
         }
         for lock in &user.locks {
             let order: Order = self.state.row_required(Table::Orders, lock.as_bytes())?;
