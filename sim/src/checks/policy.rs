@@ -18,16 +18,18 @@ const UNFOUNDED_CODES: &[&str] = &[
 ];
 
 /// Checks that no buyer locks more tickets than the policy allows, in one order or in all. The seat of a season
-/// counts once, whatever the number of its dates.
+/// counts once, whatever the number of its dates. A lock counts for whoever has its order now.
 pub fn lock_limits(evidence: &Evidence) -> Vec<String> {
-    let mut locks: BTreeMap<&str, BTreeMap<&str, u32>> = BTreeMap::new();
+    let mut locks: BTreeMap<&str, (&str, u32)> = BTreeMap::new();
     let mut wrong = Vec::new();
     for row in evidence.events.rows.iter().filter(|row| !evidence.venue.is_of_staff(&row.entity)) {
         let Subject::Order { tickets, stage, .. } = &row.subject else { continue };
         let quantity = evidence.shows.season_seats.get(&row.entity).copied().unwrap_or(tickets.len()) as u32;
-        let own = locks.entry(&row.user).or_default();
-        own.insert(&row.entity, if *stage == Stage::Locked { quantity } else { 0 });
-        let locked: u32 = own.values().sum();
+        match stage {
+            Stage::Locked => locks.insert(&row.entity, (&row.user, quantity)),
+            _ => locks.remove(row.entity.as_str()),
+        };
+        let locked: u32 = locks.values().filter(|(user, _)| *user == row.user).map(|(_, quantity)| quantity).sum();
         if evidence.order_tickets_max.is_some_and(|max| quantity > max)
             || evidence.user_locks_max.is_some_and(|max| locked > max)
         {
@@ -54,18 +56,21 @@ mod tests {
 
     #[test]
     fn locks_beyond_either_limit_are_seen() {
+        // An order is its name, after that of its buyer if it has moved to them.
         let findings = |events: &[(&str, usize, Stage)]| {
             let mut evidence = Evidence { order_tickets_max: Some(2), user_locks_max: Some(3), ..Evidence::default() };
             evidence.shows.season_seats = [("season".into(), 2)].into();
             for &(order, quantity, stage) in events {
                 let tickets = vec![String::new(); quantity];
                 let subject = Subject::Order { tickets, prices_minor: Vec::new(), stage, refunded_minor: 0 };
-                evidence.events.rows.push(Row { entity: order.into(), subject, ..Row::default() });
+                let (user, order) = order.split_once(' ').unwrap_or(("", order));
+                evidence.events.rows.push(Row { entity: order.into(), user: user.into(), subject, ..Row::default() });
             }
             lock_limits(&evidence).len()
         };
         assert_eq!(findings(&[("a", 2, Stage::Locked), ("a", 2, Stage::Sold), ("b", 2, Stage::Locked)]), 0);
         assert_eq!(findings(&[("a", 2, Stage::Locked), ("b", 2, Stage::Locked)]), 1);
+        assert_eq!(findings(&[("a", 2, Stage::Locked), ("ann a", 2, Stage::Locked), ("b", 2, Stage::Locked)]), 0);
         assert_eq!(findings(&[("a", 3, Stage::Locked)]), 1);
         assert_eq!(findings(&[("season", 6, Stage::Locked), ("b", 1, Stage::Locked)]), 0);
         assert_eq!(findings(&[("season", 6, Stage::Locked), ("b", 2, Stage::Locked)]), 1);
