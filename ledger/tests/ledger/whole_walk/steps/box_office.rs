@@ -6,7 +6,8 @@ use holdfast_ledger::command::{
     ImportedTicket, Issue, IssueFields, IssueItem, IssueStock, LateBarcode, LatePrice, StaffOrder,
 };
 use holdfast_ledger::entities::{
-    CancelReason, Holding, ImportFile, ImportKey, IssueMethod, Language, Order, OrderStatus, Show, ShowStatus, Ticket,
+    CancelReason, Holding, ImportFile, ImportKey, IssueMethod, Language, Order, OrderLine, OrderStatus, Show,
+    ShowStatus, Ticket,
 };
 use holdfast_ledger::id::{OrderId, ShowId, TicketId};
 use holdfast_ledger::storage::tables::Table;
@@ -32,8 +33,11 @@ pub const BOX_OFFICE: Topic = Topic {
         EXCHANGE,
         REFUND,
         step("RelistRefunded", 3, |w| {
-            let (staff, show, order, row) = at_counter(w, |it| it.refunds.count > 0)?;
-            let tickets = vec![w.among(&row.lines)?.ticket];
+            let off_sale = w.ticket(|it: &Ticket| it.refunded.is_some() && !it.is_standing()).map(|it| it.0);
+            let wanted = |line: &&OrderLine| off_sale.is_none_or(|seat| seat == line.ticket);
+            let (staff, show, order, row) =
+                at_counter(w, |it| it.refunds.count > 0 && it.lines.iter().any(|line| wanted(&line)))?;
+            let tickets = vec![w.among(row.lines.iter().filter(wanted))?.ticket];
             Some((staff, RelistRefunded { show, order, tickets }))
         }),
         step("RecordRepaid", 3, |w| {
