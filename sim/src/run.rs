@@ -236,18 +236,13 @@ async fn work(
         true => world.wait_until(LEVELLING_MAX, World::has_all_entries).await.is_some(),
         false => recover(world, working, schedule, progress).await,
     };
-    let evidence = Arc::new(evidence(world, schedule, has_recovered).await);
-    for Team { workload, machines } in teams.iter().filter(|_| has_recovered) {
-        let (number, machine) = machines.last().expect("a team has a machine for its check").clone();
-        let (own, clients, evidence) = (workload.clone(), world.clients.clone(), evidence.clone());
-        let wrong = machine.spawn(async move { own.check(Client::new(number, clients).await, &evidence).await }).await;
-        let finding = |text| Finding { class: Class::Safety, check: Some(workload.name()), text };
-        progress.add(wrong.expect("a panic ends the run").into_iter().map(finding));
+    let mut evidence = evidence(world, schedule, has_recovered).await;
+    if has_recovered {
+        evidence = check_workloads(world, teams, evidence, progress).await;
     }
     if evidence.events.at_rest {
         progress.add(world.drill_broker().await);
     }
-    let mut evidence = Arc::unwrap_or_clone(evidence);
     // This comes last, because it ends the payments service.
     if evidence.events.at_rest && world.env.services.contains(&Program::Payments) {
         let during_work = (&mut *reconciling).await.expect("a panic ends the run");
@@ -264,6 +259,19 @@ async fn work(
     {
         world.drill().await;
     }
+}
+
+/// Lets each workload check the evidence on its own machine, and returns the evidence.
+async fn check_workloads(world: &World, teams: &[Team], evidence: Evidence, progress: &Progress) -> Evidence {
+    let evidence = Arc::new(evidence);
+    for Team { workload, machines } in teams {
+        let (number, machine) = machines.last().expect("a team has a machine for its check").clone();
+        let (own, clients, evidence) = (workload.clone(), world.clients.clone(), evidence.clone());
+        let wrong = machine.spawn(async move { own.check(Client::new(number, clients).await, &evidence).await }).await;
+        let finding = |text| Finding { class: Class::Safety, check: Some(workload.name()), text };
+        progress.add(wrong.expect("a panic ends the run").into_iter().map(finding));
+    }
+    Arc::unwrap_or_clone(evidence)
 }
 
 /// Waits, within bounds, until the healed cluster has finished all work. Returns whether it has a leader.

@@ -80,6 +80,6 @@ impl BoxOffice {
             ("festival_capacity", self.festival_capacity.into(), 0..=10_000),
             ("discount_limit", self.discount_limit.into(), 0..=10_000),
         ];
-        super::check::out_of_range("box_office", ranges)
+        super::check::out_of_range("workload.box_office", ranges)
     }
 }

@@ -23,7 +23,7 @@ pub(super) fn out_of_range<'a>(
     ranges: impl IntoIterator<Item = (&'a str, u64, RangeInclusive<u64>)>,
 ) -> Vec<String> {
     let wrong = ranges.into_iter().filter(|(_, value, range)| !range.contains(value));
-    wrong.map(|(name, _, range)| format!("workload.{table}.{name}: {} to {}", range.start(), range.end())).collect()
+    wrong.map(|(name, _, range)| format!("{table}.{name}: {} to {}", range.start(), range.end())).collect()
 }
 
 impl Schedule {

@@ -66,12 +66,11 @@ impl Payments {
 
     /// Describes the values that are out of their range.
     pub(super) fn problems(&self) -> Vec<String> {
-        let limits = [
-            ("in_hand_max", self.in_hand_max as u64, 10_000),
-            ("sweep_ms", self.sweep_ms, 10_000),
-            ("page_rows", self.page_rows as u64, 100),
+        let ranges = [
+            ("in_hand_max", self.in_hand_max as u64, 1..=10_000),
+            ("sweep_ms", self.sweep_ms, 1..=10_000),
+            ("page_rows", self.page_rows as u64, 1..=100),
         ];
-        let wrong = limits.into_iter().filter(|(_, value, max)| !(1..=*max).contains(value));
-        wrong.map(|(name, _, max)| format!("cluster.payments.{name}: 1 to {max}")).collect()
+        super::check::out_of_range("cluster.payments", ranges)
     }
 }

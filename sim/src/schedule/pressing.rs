@@ -63,6 +63,6 @@ impl Pressing {
             ("repeat_percent", self.repeat_percent.into(), 0..=100),
             ("stray_percent", self.stray_percent.into(), 0..=100),
         ];
-        super::check::out_of_range("pressing", ranges)
+        super::check::out_of_range("workload.pressing", ranges)
     }
 }

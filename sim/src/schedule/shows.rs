@@ -95,6 +95,6 @@ impl Shows {
             ("edit_ms", self.edit_ms, 1..=3_600_000),
             ("replace_percent", self.replace_percent.into(), 0..=100),
         ];
-        super::check::out_of_range("shows", ranges.into_iter().chain(room))
+        super::check::out_of_range("workload.shows", ranges.into_iter().chain(room))
     }
 }

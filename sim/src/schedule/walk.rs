@@ -39,7 +39,7 @@ impl Walk {
             ("trouble_percent", self.trouble_percent.into(), 0..=100),
             ("mishap_ms", self.mishap_ms, 0..=3_600_000),
         ];
-        let mut problems = super::check::out_of_range("walk", ranges);
+        let mut problems = super::check::out_of_range("workload.walk", ranges);
         let known: Vec<&str> = TOPICS.iter().map(|topic| topic.name).collect();
         if let Some(name) = self.topics().into_iter().find(|name| !known.contains(name)) {
             problems.push(format!("workload.walk.topics: there is no `{name}`, only {}", known.join(", ")));

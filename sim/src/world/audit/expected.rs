@@ -113,7 +113,7 @@ impl Books {
             *held.entry(line.currency.clone()).or_default() += line.amount_minor - line.refunded_minor();
         }
         wrong.extend(differs(
-            "payments, charges, captured ones, others, and those under way",
+            "payments, charges, captured ones, others, and those in progress",
             [report.payments, report.charges, report.captured, report.others, report.under_way],
             [self.payments.len(), own.len(), captured.len(), lines.len() - own.len(), 0],
         ));
