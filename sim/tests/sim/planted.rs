@@ -135,9 +135,11 @@ fn planted_bugs_inside_the_nodes_are_noticed() {
     let slow_disk = under(FaultKind::SlowDisk { node: Target::Follower, max_ms: 300 }, 1_500);
     assert_noticed(Bug::JoinRunningRound, "read indexes", &Schedule::plain(0, 2_000));
     assert_noticed(Bug::FlushBeforeSync, "durability", &slow_disk);
-    // The deposed leader has to hear of its successor while proposals still wait for it.
+    // The deposed leader has to get a snapshot while it still waits for an entry without a key that the others have.
     let mut deposed = Schedule { duration_ms: 2_000, ..under(FaultKind::Isolate { node: Target::Leader }, 900) };
-    deposed.workload.think_ms = 20;
+    let (work, cluster) = (&mut deposed.workload, &mut deposed.cluster);
+    (work.buyers, work.think_ms, work.price_change_ms, work.keyless_percent) = (12, 20, 20, Some(100));
+    (cluster.sync_us, cluster.snapshot_entries, cluster.log_entries_kept) = ((10_000, 20_000), 10, 0);
     assert_noticed(Bug::DiscardedIsNotDone, "proposals", &deposed);
 }
 
