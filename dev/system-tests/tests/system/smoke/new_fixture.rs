@@ -118,6 +118,61 @@ impl Organiser {
         request("ida").await;
     }
 
+    /// Publishes a show with one standing category, and returns the ids of both.
+    async fn publish_standing(&self, name: &str, day: u32, category: Value) -> (String, String) {
+        let starts = format!("2036-09-{day:02}T10:00:00Z");
+        let show =
+            json!({ "name": name, "venue": "The Quay", "timeZone": "UTC", "currency": "EUR", "startsAt": starts });
+        let show = id_of(&self.post("/api/shows", show).await);
+        let category = id_of(&self.post(&format!("/api/shows/{show}/categories"), category).await);
+        self.post(&format!("/api/shows/{show}/publish"), json!({})).await;
+        (show, category)
+    }
+
+    async fn sell_a_season_and_replace_its_card(&self) {
+        let terrace = json!({ "name": "Terrace", "price": "20", "capacity": 30 });
+        let (first, category) = self.publish_standing("Harbour v Hill", 6, terrace.clone()).await;
+        let (second, _) = self.publish_standing("Harbour v Vale", 13, terrace).await;
+        let prices = json!([{ "category": "Terrace", "name": "Adult", "total": 33 }]);
+        let season = json!({ "name": "2036/37", "showIds": [first, second], "prices": prices });
+        let season = id_of(&self.post("/api/seasons", season).await);
+        let seats = json!([{ "categoryId": category, "quantity": 2, "priceName": "Adult" }]);
+        let order = json!({ "seats": seats, "method": "invoice", "name": "Jo" });
+        let order = id_of(&self.post(&format!("/api/seasons/{season}/issue"), order).await);
+        self.post(&format!("/api/orders/{order}/cards"), json!({ "seat": 1 })).await;
+    }
+
+    async fn sell_a_set_for_a_slot_and_replace_a_gate(&self) {
+        let slot = json!({
+            "name": "10:30", "price": "12", "capacity": 40, "entry": { "after": 30, "minutes": 30 },
+            "prices": [{ "name": "Family", "setOf": 4, "setPrice": 30 }],
+        });
+        let (show, slot) = self.publish_standing("The Lighthouse", 20, slot).await;
+        let order = json!({ "categoryId": slot, "quantity": 4, "priceName": "Family", "method": "cash" });
+        self.post(&format!("/api/shows/{show}/issue"), order).await;
+        let gate = id_of(&self.post(&format!("/api/shows/{show}/gates"), json!({ "name": "Door" })).await);
+        self.post(&format!("/api/shows/{show}/gates/{gate}/replace"), json!({})).await;
+    }
+
+    async fn merge_and_withdraw_listings(&self) {
+        let list = async |event: &str, seats: [&str; 2]| {
+            let tickets = seats.map(|seat| {
+                json!({
+                    "title": event, "price": 20, "eventName": event, "venue": "Barn", "row": "A", "seat": seat,
+                    "startsAt": "2036-10-04T19:00:00Z", "note": "Pillar", "faceValue": 25,
+                })
+            });
+            let ticket = id_of(&self.post("/api/tickets/bulk?split=whole", json!(tickets)).await[0]);
+            let reply = self.client.send(ApiRequest::get(format!("/api/tickets/{ticket}"))).await.expect("a response");
+            (ticket, reply.body["showId"].as_str().expect("a show").to_string())
+        };
+        let ((_, duplicate), (ticket, show)) =
+            (list("Barn Dnace", ["1", "2"]).await, list("Barn Dance", ["3", "4"]).await);
+        self.post(&format!("/api/operator/shows/{duplicate}/merge"), json!({ "into": show })).await;
+        let withdrawal = json!({ "reason": "Not the seller's", "wholeListing": true });
+        self.post(&format!("/api/operator/tickets/{ticket}/withdraw"), withdrawal).await;
+    }
+
     async fn change_a_hold(&self) {
         let hold = self.post_to_show("issue", json!({ "hold": true, "quantity": 3, "externalId": "cart-1" })).await;
         self.post(&format!("/api/orders/{}/extend", id_of(&hold)), json!({})).await;
@@ -149,6 +204,9 @@ async fn make_the_directory() {
     organiser.sell_with_a_corrected_discount().await;
     organiser.correct_a_receipt_and_refund().await;
     organiser.sell_a_festival_by_bank_transfer().await;
+    organiser.sell_a_season_and_replace_its_card().await;
+    organiser.sell_a_set_for_a_slot_and_replace_a_gate().await;
+    organiser.merge_and_withdraw_listings().await;
     organiser.change_a_hold().await;
     organiser.undo_an_import().await;
     let mut load = Load::start(&cluster, 3, 60).await;
