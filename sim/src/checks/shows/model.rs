@@ -48,6 +48,8 @@ pub struct Hold<'a> {
     pub user: &'a str,
     pub tickets: &'a [String],
     pub stage: Stage,
+    /// The index of its first event.
+    since: u64,
 }
 
 /// The stock of all shows at one moment.
@@ -59,8 +61,8 @@ pub struct State<'a> {
     capacities: BTreeMap<&'a str, u64>,
     /// The orders and tickets that a refund has parted, while the order keeps others.
     returned: BTreeSet<(&'a str, &'a str)>,
-    /// The orders and refunded tickets that the organiser has put on sale again.
-    relisted: BTreeSet<(&'a str, &'a str)>,
+    /// The orders and refunded tickets that the organiser has put on sale again, each with the index of that event.
+    relisted: BTreeMap<(&'a str, &'a str), u64>,
     /// The tickets that resales keep out of the stock: unsold listings, and resold tickets, each with the order of its reseller.
     listings: BTreeSet<&'a str>,
     resold: BTreeMap<&'a str, &'a str>,
@@ -70,7 +72,8 @@ impl<'a> State<'a> {
     /// Returns each ticket of each order, with its buyer and its own stage.
     pub fn lines(&self) -> impl Iterator<Item = (&'a str, &'a str, Stage)> {
         self.orders.iter().flat_map(move |(order, hold)| {
-            let kept = hold.tickets.iter().filter(move |ticket| !self.relisted.contains(&(*order, ticket.as_str())));
+            let kept =
+                hold.tickets.iter().filter(move |ticket| !self.relisted.contains_key(&(*order, ticket.as_str())));
             kept.map(move |ticket| (ticket.as_str(), hold.user, self.stage_of(order, ticket)))
         })
     }
@@ -93,10 +96,16 @@ impl<'a> State<'a> {
         match &row.subject {
             Subject::Category { capacity } => _ = self.capacities.insert(&row.entity, u64::from(*capacity)),
             Subject::Order { tickets, stage: Stage::Released, .. } if tickets.iter().any(is_of_show) => {
-                self.orders.remove(row.entity.as_str());
+                // A seat that staff have held while it was off sale stays off sale.
+                if let Some(ended) = self.orders.remove(row.entity.as_str())
+                    && evidence.venue.holds.contains(&row.entity)
+                {
+                    self.relisted.retain(|(_, seat), at| *at != ended.since || tickets.iter().all(|it| it != seat));
+                }
             }
             Subject::Order { tickets, stage, .. } if tickets.iter().any(is_of_show) => {
-                self.orders.insert(&row.entity, Hold { user: &row.user, tickets, stage: *stage });
+                let since = self.orders.get(row.entity.as_str()).map_or(row.index, |hold| hold.since);
+                self.orders.insert(&row.entity, Hold { user: &row.user, tickets, stage: *stage, since });
             }
             Subject::Refund(refund) => {
                 let is_returned = |ticket: &&String| {
@@ -111,7 +120,9 @@ impl<'a> State<'a> {
                 let lines = had_it.map(|(order, _)| (*order, row.entity.as_str()));
                 let refunded: Vec<_> =
                     lines.filter(|(order, it)| self.stage_of(order, it) == Stage::Refunded).collect();
-                self.relisted.extend(&refunded);
+                for line in &refunded {
+                    self.relisted.entry(*line).or_insert(row.index);
+                }
                 return !refunded.is_empty();
             }
             Subject::Resale(resale) if resale.stage == ResaleStage::Listed => _ = self.listings.insert(&resale.listing),

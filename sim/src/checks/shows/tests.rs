@@ -160,6 +160,22 @@ fn a_refunded_seat_is_free_once_it_is_relisted() {
 }
 
 #[test]
+fn a_refunded_seat_stays_off_sale_after_a_hold() {
+    let failing = |is_relisted_by_the_hold: bool| {
+        let relisted = Run::new().order("o", &["b4"], Stage::Refunded).event("b4", Subject::FreeTicket);
+        let mut held = relisted.order("hold", &["b4"], Stage::Locked);
+        held.0.venue.holds.insert("hold".into());
+        let [.., freed, locked] = &mut held.0.events.rows[..] else { panic!("two events") };
+        if is_relisted_by_the_hold {
+            freed.index = locked.index;
+        }
+        held.order("hold", &["b4"], Stage::Released).reject(party("seated", 4), "no_adjacent_seats").failing()
+    };
+    assert_eq!(failing(true), NONE);
+    assert_eq!(failing(false), ["stock"]);
+}
+
+#[test]
 fn a_day_beyond_its_capacity_is_seen() {
     let full = || Run::festival().order("o", &["s1", "d2", "extra", "a1"], Stage::Sold);
     assert_eq!(full().order("first day", &["d1"], Stage::Refunded).failing(), NONE);
