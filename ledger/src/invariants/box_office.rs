@@ -131,7 +131,7 @@ impl<S: Read> Scan<'_, S> {
         let buyer = UserId(self.id(Table::BuyerNames, key, 0)?);
         let id = OrderId(self.id(Table::BuyerNames, key, ID_BYTES)?);
         let order: Order = self.state.row_required(Table::Orders, id.as_bytes())?;
-        // An erased buyer can have a name that staff have set below version 10. No query returns it.
+        // Until the fill, an erased buyer can have a name that staff have set below version 10. No query returns it.
         self.holds(order.user == buyer, || format!("user {buyer} has a name in order {id}, and is not its buyer"));
         let organisers = self.indexed_organisers(Table::BuyerNames, key, &order.shows)?;
         name_keys(id, &order, name, &organisers).iter().try_for_each(|key| self.index(Table::OrdersByName, key, &()))

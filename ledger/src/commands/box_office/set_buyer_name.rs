@@ -4,7 +4,8 @@
 //! An empty name removes it. The name is personal data: it raises no version, and an erasure removes it. A show that
 //! asks for names sells without one too, because a name admits nobody.
 //!
-//! Since version 10, the order of an erased buyer gets no name. One from before is never shown, and can be removed.
+//! Since version 10, the order of an erased buyer gets no name. One from before is never shown, and the raise to 12
+//! removes it.
 //! Staff who may issue also name a live hold, and remove the name from one that has ended.
 //!
 //! Stories: "orders are found by name", "an erased buyer gets no name".

@@ -107,8 +107,13 @@ impl<S: Write> Entry<'_, S> {
         self.set_words(&name_keys(id, &order, name, &organisers), is_set).map(drop)
     }
 
+    /// Indexes a name under its organisers, or removes one that an erased buyer got below version 10.
     pub(in crate::entry) fn fill_buyer_name(&mut self, key: &[u8], name: &str) -> Result<usize, StoreError> {
+        let user = UserId(id_in(Table::BuyerNames, key, 0)?);
         let id = OrderId(id_in(Table::BuyerNames, key, ID_BYTES)?);
+        if !self.may_have_name(user)? {
+            return self.remove_buyer_name(user, id).map(|_| name_words(name).len());
+        }
         let order = self.order_required(id)?;
         let organisers = self.organisers_of(&order.shows)?;
         self.set_words(&name_keys(id, &order, name, &organisers), true)
