@@ -106,6 +106,28 @@ async fn a_request_waits_for_a_key_of_its_mode_and_for_the_end_of_a_pause() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_pause_that_begins_during_the_comparison_stops_the_transfer() {
+    let (mut shop, _) = Shop::with_request().await;
+    let (kind, listing) = (ProviderKind::StripeTest, Duration::from_secs(4));
+    let saga = shop.world.saga(Arc::new(Scripted { bank: shop.bank.clone(), kind, listing, ..Scripted::default() }));
+    let pausing = async {
+        tokio::time::sleep(listing / 2).await;
+        shop.set_policy(json!({ "paused": true })).await;
+        tokio::time::sleep(listing).await;
+    };
+    saga.run(pausing).await;
+    assert_eq!(shop.serve(kind).await, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_restored_request_is_not_sent_although_it_is_due() {
+    let (mut shop, _) = Shop::with_request().await;
+    shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    shop.set_policy(json!({ "paused": false })).await;
+    assert_eq!(shop.serve(ProviderKind::StripeTest).await, []);
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_transfer_of_another_ledger_with_the_same_id_settles_no_request() {
     let (shop, request) = Shop::with_request().await;
     let foreign = NewTransfer { account: "acct_other".into(), ..request.clone() };

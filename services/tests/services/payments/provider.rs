@@ -133,6 +133,8 @@ pub struct Scripted {
     pub lacks_currency: bool,
     /// How long after its request a transfer may still be made.
     pub transfer_delay: Duration,
+    /// How long a list of transfers takes.
+    pub listing: Duration,
     pub script: Script,
 }
 
@@ -379,6 +381,10 @@ impl PayoutProvider for Scripted {
         filter: TransferFilter<'a>,
         after: Option<&'a str>,
     ) -> BoxFuture<'a, Result<TransferPage, ProviderError>> {
-        self.sandbox_payouts().transfers(filter, after)
+        let slowly = async move {
+            tokio::time::sleep(self.listing).await;
+            self.sandbox_payouts().transfers(filter, after).await
+        };
+        slowly.boxed()
     }
 }
