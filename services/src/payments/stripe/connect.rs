@@ -113,7 +113,7 @@ impl Stripe {
 }
 
 impl PayoutProvider for Stripe {
-    /// Stripe documents no bound. Nobody has to wait in test mode, which moves no money.
+    /// We know of no bound at Stripe. Nobody has to wait in test mode, which moves no money.
     fn delay_max(&self) -> Duration {
         if self.is_live() { 2 * super::REQUEST_TIMEOUT } else { Duration::ZERO }
     }
